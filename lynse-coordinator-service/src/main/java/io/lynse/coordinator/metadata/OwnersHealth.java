@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
 
     public OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed) {
         this(owners, followed, null);
+    }
+
+    /** In any order: Raft's is not that of cluster.json. */
+    boolean hasOwnersOf(OwnersHealth other) {
+        return Set.copyOf(addresses()).equals(Set.copyOf(other.addresses()));
     }
 
     OwnersHealth rolledBack(@Nullable String reason) {

@@ -90,7 +90,7 @@ final class OwnersWatch implements AutoCloseable {
     }
 
     private static void tell(OwnersHealth before, OwnersHealth now) {
-        if (!now.addresses().equals(before.addresses())) log.atWarn().addKeyValue("owners", now.addresses()).log("the owners of the cluster's metadata are others now");
+        if (!now.hasOwnersOf(before)) log.atWarn().addKeyValue("owners", now.addresses()).log("the owners of the cluster's metadata are others now");
         if (before.decides() && !now.decides()) log.atError().addKeyValue("reason", now.undecided()).log("the cluster's metadata cannot change");
         if (!before.decides() && now.decides()) log.atInfo().addKeyValue("owners", now.addresses()).log("the cluster's metadata can change again");
         for (OwnersHealth.Owner owner : now.owners()) {

@@ -32,6 +32,14 @@ class OwnersHealthTest {
         assertThat(health.troubles()).isEmpty();
     }
 
+    /** New clusters warned that their owners had changed. */
+    @Test
+    void ownersInAnotherOrderAreTheSame() {
+        OwnersHealth health = health(List.of(A, B, C), owner(A, "b", 7), owner(B, "b", 7), owner(C, "b", 7));
+        assertThat(health.hasOwnersOf(new OwnersHealth(health.owners().reversed(), null))).isTrue();
+        assertThat(health.hasOwnersOf(new OwnersHealth(health.owners().subList(0, 2), null))).isFalse();
+    }
+
     @Test
     void oneMayBeMissing() {
         OwnersHealth health = health(List.of(A, B, C), owner(A, "a", 7), owner(B, "a", 7), silent(C));
