@@ -8,6 +8,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.NodeId;
+import io.lynse.shard.owner.raft.Followers;
 import io.lynse.shard.owner.raft.OwnerLines;
 import io.lynse.shard.owner.raft.RaftInbound;
 import io.lynse.shard.owner.raft.SharedPortRpc;
@@ -69,6 +70,7 @@ public final class MetadataOwner implements AutoCloseable {
     private final ImageHistory history;
     private final OpenProposals open;
     private final OwnerLines lines;
+    private final Followers followers;
     private final LeaderWatch watch;
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -77,13 +79,13 @@ public final class MetadataOwner implements AutoCloseable {
     private final Dismissal dismissal;
     private final Turn turn;
 
-    private MetadataOwner(
-            RaftServer raft, RaftInbound inbound, OwnerLines lines, ImageHistory history, OpenProposals open, Function<String, ManagedChannel> connect) {
+    private MetadataOwner(RaftServer raft, SharedPortRpc.Link link, ImageHistory history, OpenProposals open, Function<String, ManagedChannel> connect) {
         this.raft = raft;
-        this.inbound = inbound;
+        this.inbound = link.inbound();
         this.history = history;
         this.open = open;
-        this.lines = lines;
+        this.lines = link.lines();
+        this.followers = link.followers();
         this.watch = new LeaderWatch(raft.getId().toString(), new FollowedLeader(raft), lines);
         var others = new OtherOwners(connect);
         this.dismissal = new Dismissal(others);
@@ -105,18 +107,17 @@ public final class MetadataOwner implements AutoCloseable {
         var properties = settings.properties(folder);
         LogBehindSnapshot.drop(folder, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
         RaftConfigKeys.Rpc.setType(properties, new SharedPortRpc());
-        var inbound = new RaftInbound();
-        var lines = new OwnerLines(connect, System::nanoTime);
+        var link = new SharedPortRpc.Link(new RaftInbound(), new OwnerLines(connect, System::nanoTime), new Followers());
         var history = new ImageHistory(CHANGES_KEPT);
         var open = new OpenProposals();
         RaftServer raft = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node.value()))
                 .setStateMachineRegistry(_ -> new ImageMachine(history, open::appended))
                 .setProperties(properties)
-                .setParameters(new SharedPortRpc.Link(inbound, lines).asParameters())
+                .setParameters(link.asParameters())
                 .build();
         raft.start();
-        var owner = new MetadataOwner(raft, inbound, lines, history, open, connect);
+        var owner = new MetadataOwner(raft, link, history, open, connect);
         owner.group().ifPresent(group -> log.atInfo().addKeyValue("group", group.getUuid()).log("this node is an owner of the cluster's metadata"));
         return owner;
     }
@@ -217,7 +218,10 @@ public final class MetadataOwner implements AutoCloseable {
         open.begin(request);
         return submit(request).handle((reply, failure) -> {
             boolean appended = open.end(request);
-            if (reply != null && reply.isSuccess()) return new Proposed.Decided(decided(reply));
+            if (reply != null && reply.isSuccess()) {
+                followers.tellCommitted(reply.getLogIndex());
+                return new Proposed.Decided(decided(reply));
+            }
             RaftPeer leader = reply == null || reply.getNotLeaderException() == null ? null : reply.getNotLeaderException().getSuggestedLeader();
             if (leader != null && !appended) return new Proposed.Elsewhere(owner(leader));
             String reason = "the owners of the cluster's metadata did not decide: " + cause(reply, failure);

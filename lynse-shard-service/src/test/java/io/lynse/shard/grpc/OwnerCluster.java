@@ -61,12 +61,19 @@ final class OwnerCluster implements AutoCloseable {
     private static final ByteString PROPOSER = ByteString.copyFrom(new byte[16]);
 
     private final Path folder;
+    private final OwnerSettings usual;
     private final UUID group = UUID.randomUUID();
     private final AtomicLong proposals = new AtomicLong();
     private final List<Node> all = new ArrayList<>();
 
     OwnerCluster(Path folder) {
+        this(folder, SETTINGS);
+    }
+
+    /** @param usual of nodes that are started with no others */
+    OwnerCluster(Path folder, OwnerSettings usual) {
         this.folder = folder;
+        this.usual = usual;
     }
 
     /** A node whose process may be up or down; its port, disk and id stay. */
@@ -88,7 +95,7 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         void start() throws IOException {
-            start(SETTINGS);
+            start(usual);
         }
 
         void start(OwnerSettings settings) throws IOException {

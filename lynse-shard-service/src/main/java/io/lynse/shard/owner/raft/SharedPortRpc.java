@@ -8,6 +8,9 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -26,7 +29,7 @@ public final class SharedPortRpc implements RpcType {
      *
      * @param lines closed by the node, when Raft has ended
      */
-    public record Link(RaftInbound inbound, OwnerLines lines) {
+    public record Link(RaftInbound inbound, OwnerLines lines, Followers followers) {
         public Parameters asParameters() {
             var parameters = new Parameters();
             parameters.put(LINK, this, Link.class);
@@ -51,6 +54,13 @@ public final class SharedPortRpc implements RpcType {
             @Override
             public RaftServerRpc newRaftServerRpc(RaftServer server) {
                 return new RaftOutbound(SharedPortRpc.this, link, server);
+            }
+
+            @Override
+            public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+                LogAppender appender = LogAppender.newLogAppenderDefault(server, leader, follower);
+                link.followers().add(appender);
+                return appender;
             }
         };
     }

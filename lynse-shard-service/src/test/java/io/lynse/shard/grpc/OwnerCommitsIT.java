@@ -1,0 +1,34 @@
+package io.lynse.shard.grpc;
+
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.metadata.Command;
+import io.lynse.shard.owner.OwnerSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A promotion took a quarter of a second longer where its coordinator watched an owner that does not lead. */
+class OwnerCommitsIT {
+
+    private static final OwnerSettings ONE_HEARTBEAT_A_SECOND = new OwnerSettings(Duration.ofSeconds(2), 10_000);
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    /** More than there are heartbeats while the test waits. */
+    private static final int DECISIONS = 80;
+
+    @Test
+    void followersNeedNoHeartbeatToKnowOfADecision(@TempDir Path folder) throws Exception {
+        try (var cluster = new OwnerCluster(folder, ONE_HEARTBEAT_A_SECOND)) {
+            var nodes = cluster.form("a", "b", "c");
+            var decided = new AtomicInteger();
+            await().atMost(LONG).pollInterval(Duration.ofMillis(5)).until(() -> {
+                boolean allKnow = nodes.stream().map(OwnerCluster.Node::readHere).allMatch(image -> image != null && image.databases().size() == decided.get());
+                if (allKnow) nodes.getFirst().propose(new Command.CreateDatabase("db" + decided.incrementAndGet()));
+                return decided.get();
+            }, count -> count == DECISIONS);
+        }
+    }
+}
