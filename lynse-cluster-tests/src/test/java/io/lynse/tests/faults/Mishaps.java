@@ -1,5 +1,7 @@
 package io.lynse.tests.faults;
 
+import static org.awaitility.Awaitility.await;
+
 import io.lynse.tests.faults.Fault.Victim;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +21,7 @@ final class Mishaps {
 
     /** Longer than any other fault lasts, and than it takes to elect another: then there is one to befall. */
     private static final Duration PATIENCE = Duration.ofSeconds(45);
+    private static final Duration PROMOTION_MOST = Duration.ofSeconds(15);
     private static final long AGAIN_MILLIS = 100;
     private static final int JUMP_SECONDS_MOST = 3_600;
 
@@ -53,6 +56,34 @@ final class Mishaps {
         } catch (ExecutionException failed) {
             throw new AssertionError("a fault could not be carried out; so far:\n" + String.join("\n", told), failed.getCause());
         }
+    }
+
+    /**
+     * Kills a primary in that window, and starts it again when another one leads. Not beside other faults: they would keep the promotion from coming.
+     * @return whether it came: a primary that was quick to leave its replica out has no successor
+     */
+    boolean killPrimary(CrashWindow window, Random random) throws IOException, InterruptedException {
+        List<Member> primaries = primaries();
+        Member primary = primaries.get(random.nextInt(primaries.size()));
+        machine.network().cut(primary.number(), window.cut(cluster, primary));
+        Thread.sleep(CrashWindow.OPEN);
+        tell(primary, Victim.PRIMARY, "is killed " + window);
+        primary.node().kill();
+        boolean replaced = awaitSuccessor(primary);
+        machine.network().heal(primary.number()); // no sooner: the system still sends what the dead process had given it
+        restart(primary, Victim.PRIMARY);
+        return replaced;
+    }
+
+    private boolean awaitSuccessor(Member primary) throws InterruptedException {
+        for (double end = seconds() + PROMOTION_MOST.toSeconds(); seconds() < end; TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS)) {
+            if (!primaries().contains(primary)) return true;
+        }
+        return false;
+    }
+
+    private List<Member> primaries() {
+        return await().atMost(PATIENCE).until(() -> cluster.are(Victim.PRIMARY), known -> !known.isEmpty());
     }
 
     /** What was done, line by line. */
@@ -110,9 +141,7 @@ final class Mishaps {
                 tell(member, victim, "is killed");
                 member.node().kill();
                 Thread.sleep(lasts);
-                tell(member, victim, "starts");
-                member.node().start().awaitReady();
-                tell(member, victim, "is up");
+                restart(member, victim);
             }
             case PAUSE -> during(member, victim, "is paused", lasts, member.node()::pause, member.node()::resume);
             case PARTITION -> {
@@ -131,6 +160,12 @@ final class Mishaps {
                 during(member, victim, "has a clock that is off by " + ahead, lasts, () -> member.clock().set(ahead), () -> member.clock().set(Duration.ZERO));
             }
         }
+    }
+
+    private void restart(Member member, Victim victim) throws IOException {
+        tell(member, victim, "starts");
+        member.node().start().awaitReady();
+        tell(member, victim, "is up");
     }
 
     private void during(Member member, Victim victim, String what, Duration lasts, Lasting begin, Lasting end) throws IOException, InterruptedException {

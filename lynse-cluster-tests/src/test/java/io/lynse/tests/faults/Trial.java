@@ -21,11 +21,12 @@ import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
-/** One run: a fresh collection, writers and readers at both coordinators, a plan of faults, and the judgement when all is well again. */
+/** One run: a fresh collection, writers and readers at both coordinators, a kill in a {@link CrashWindow}, a plan of faults, and the judgement when all is well again. */
 final class Trial {
 
     private static final String DATABASE = "faults";
     private static final int ALL_ROWS = 10_000_000;
+    private static final int FIRST_ROWS = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final Duration REQUEST = Duration.ofSeconds(15);
     private static final Duration WRITER_PAUSE = Duration.ofMillis(60);
@@ -60,16 +61,27 @@ final class Trial {
         Ingest writers = Ingest.start(doors, WRITER_PAUSE, DATABASE, "run_" + seed, ledger, 0, random.nextLong());
         Readers readers = Readers.start(doors, collection, ledger, READER_PAUSE, random.nextLong());
         var mishaps = new Mishaps(machine, cluster);
+        String opening;
         try (writers; readers) {
+            opening = open(mishaps, random);
             mishaps.carryOut(plan);
         }
         broken.addAll(mishaps.wrong());
         if (readers.strong() == 0) broken.add("no strong read was answered");
         if (readers.spread() == 0) broken.add("no read from any member was answered");
         judge(readers);
-        String summary = "%d faults, %d rows acknowledged, %d requests failed; %d reads, %d of them strong, %d from any member, %d failed, %d saw an older row"
-                .formatted(plan.size(), ledger.acknowledgedRows(), writers.failures().size(), readers.answered(), readers.strong(), readers.spread(), readers.failed(), readers.older());
+        String summary = "%s, then %d faults; %d rows acknowledged, %d requests failed; %d reads, %d of them strong, %d from any member, %d failed, %d saw an older row"
+                .formatted(opening, plan.size(), ledger.acknowledgedRows(), writers.failures().size(), readers.answered(), readers.strong(), readers.spread(), readers.failed(), readers.older());
         return new Verdict(broken, summary, mishaps.told());
+    }
+
+    /** The first fault, while the cluster is whole and writes flow. @return what it came to */
+    private String open(Mishaps mishaps, Random random) throws IOException, InterruptedException {
+        if (!machine.possible().contains(Fault.Kind.PARTITION)) return "no crash window without partitions";
+        await().atMost(PATIENCE).until(() -> ledger.acknowledgedRows() >= FIRST_ROWS && cluster.troubles().isEmpty());
+        CrashWindow window = CrashWindow.of(seed);
+        boolean replaced = mishaps.killPrimary(window, random);
+        return "a primary killed " + window + (replaced ? " and replaced" : " and NOT replaced");
     }
 
     private boolean createsCollection() throws IOException {
