@@ -9,14 +9,25 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.Promotions;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.ProbeOutcome;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.shardclient.View;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.tls.Tls;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.Deadline;
+import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
 import io.lynse.tests.Api;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -30,11 +41,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A group with a replica whose primaries are stopped one after the other and hand over, and one group beside it that also keeps the metadata. */
+/** A group with a replica whose primary cannot go on, and one group beside it that also keeps the metadata. */
+@SuppressWarnings("NullAway.Init") // each test starts the coordinator when its nodes are as it needs them
 class ReplacedPrimaryIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);
     private static final int ROWS = 64;
+    private static final ShardGroupId GROUP = new ShardGroupId("sg0");
 
     @TempDir Path folder;
     private ShardNodes nodes;
@@ -42,8 +55,11 @@ class ReplacedPrimaryIT {
     private Api api;
 
     @BeforeEach
-    void start() {
+    void startNodes() {
         nodes = new ShardNodes(folder.resolve("nodes"), 3);
+    }
+
+    private void startCoordinator() {
         var owner = nodes.addresses().get(2);
         var replica = new ClusterConfig.Replica(nodes.addresses().get(1), ReplicaState.STALE);
         var config = new ClusterConfig(64, Durability.DEFAULT, List.of(
@@ -64,6 +80,7 @@ class ReplacedPrimaryIT {
 
     @Test
     void aReplicaBecomesActiveTakesOverAndTheOldPrimaryComesBackAsItsReplica() throws Exception {
+        startCoordinator();
         create("docs");
         upsert("docs", 0);
         awaitReplica(1);
@@ -75,13 +92,57 @@ class ReplacedPrimaryIT {
         nodes.stop(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);
-        assertThat(coordinator.getBean(Promotions.class).count(new ShardGroupId("sg0"), PromotionCause.STOPPED)).as("primaries that handed over").isPositive();
+        assertThat(promotions(PromotionCause.STOPPED)).as("primaries that handed over").isPositive();
+    }
+
+    @Test
+    void aPrimaryWhoseDiskIsFullHandsOver() throws Exception {
+        String unreachable = 2 * Files.getFileStore(folder).getUsableSpace() + "B";
+        nodes.stop(0);
+        nodes.start(0, Map.of("lynse.disk-soft-free", unreachable, "lynse.disk-hard-free", unreachable));
+        startCoordinator();
+        create("docs");
+        upsert("docs", 0);
+        assertThat(count("docs")).isEqualTo(ROWS);
+        assertThat(promotions(PromotionCause.DISK_FULL)).isOne();
+    }
+
+    /** The wrong volume was mounted. That node answers every probe, and its group once waited for ever beside an active replica. */
+    @Test
+    void aPrimaryAtWhoseAddressADiskOfAnotherClusterAnswersIsReplaced() throws Exception {
+        startCoordinator();
+        create("docs");
+        upsert("docs", 0);
+        awaitReplica(1);
+        coordinator.close(); // or the primary would hand over
+        nodes.stop(0);
+        nodes.wipe(0);
+        nodes.start(0);
+        joinAnotherCluster(nodes.addresses().getFirst().uri());
+        startCoordinator();
+        upsert("docs", 1000);
+        assertThat(count("docs")).isEqualTo(2 * ROWS);
+        assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/nodes").valueStream().map(node -> node.path("state").asString()))
+                .containsExactlyInAnyOrder("healthy", "other_cluster");
+    }
+
+    private static void joinAnotherCluster(String uri) {
+        var group = new ShardGroupImage(GROUP, new MemberImage(uri, null), new Epoch(5), 1, List.of());
+        var view = new View(ClusterImage.initial("another", 64, Durability.DEFAULT, List.of(group)), group, "http://127.0.0.1:2", List.of());
+        try (var shards = ShardClients.overNetwork(null, Tls.NONE)) {
+            await().atMost(LONG).until(() -> shards.at(uri).probe(view, Deadline.after(LONG)) instanceof ProbeOutcome.Answered(NodeReport report)
+                    && report.clusterId().equals("another"));
+        }
+    }
+
+    private long promotions(PromotionCause cause) {
+        return coordinator.getBean(Promotions.class).count(GROUP, cause);
     }
 
     private void awaitReplica(int node) {
         String uri = nodes.addresses().get(node).uri();
         await().atMost(LONG).ignoreExceptions().until(() -> {
-            for (ReplicaImage replica : coordinator.getBean(MetadataAuthority.class).image().group(new ShardGroupId("sg0")).replicas()) {
+            for (ReplicaImage replica : coordinator.getBean(MetadataAuthority.class).image().group(GROUP).replicas()) {
                 if (replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE) return true;
             }
             return false;

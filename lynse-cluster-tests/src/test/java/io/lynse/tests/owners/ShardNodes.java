@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,14 +53,21 @@ final class ShardNodes implements AutoCloseable {
     }
 
     void start(int node) {
-        running.put(node, http ? startWhole(node) : startWithoutHttp(node));
+        running.put(node, http ? startWhole(node, Map.of()) : startWithoutHttp(node));
     }
 
-    private Runnable startWhole(int node) {
+    /** A whole one. @param settings beside the usual ones */
+    void start(int node, Map<String, ?> settings) {
+        running.put(node, startWhole(node, settings));
+    }
+
+    private Runnable startWhole(int node, Map<String, ?> settings) {
         int port = addresses.get(node).httpPort();
-        ConfigurableApplicationContext context = new ServeOptions().application(ShardNode.class, Map.of(
+        var all = new HashMap<String, Object>(settings);
+        all.putAll(Map.of(
                 "lynse.data-dir", directory(node).toString(), "server.port", port, "server.address", "127.0.0.1",
-                "lynse.grpc.port", GrpcPort.of(port), "lynse.warm-up", false)).run();
+                "lynse.grpc.port", GrpcPort.of(port), "lynse.warm-up", false));
+        ConfigurableApplicationContext context = new ServeOptions().application(ShardNode.class, all).run();
         return context::close;
     }
 

@@ -186,6 +186,7 @@ final class GroupKeeper {
             case ProbeResult.Refused(_, String reason) -> new Sighting.Odd(reason);
             case ProbeResult.Answered(NodeReport report, _) -> {
                 NodeStatus status = NodeStatus.of(probed.member(), probed.result(), false, probed.clusterId(), probed.epoch());
+                if (status.isDisplaced()) yield new Sighting.Silent(status.reason());
                 if (!status.healthy() && !status.isAnotherNode()) yield new Sighting.Odd(status.reason());
                 if (status.healthy()) means.clock().observe(report.largestStamp());
                 yield new Sighting.Met(report.nodeId(), MemberReport.of(report, probed.epoch(), means.detection()));

@@ -31,6 +31,8 @@ public record NodeStatus(MemberImage member, String state, String reason, String
 
     private static final String OTHER_NODE = "other_node";
 
+    private static final String OTHER_CLUSTER = "other_cluster";
+
     /** Judges an answer: is this the member that the image means, and does it follow this cluster? @param unhealthy whether its breaker is open */
     static NodeStatus of(MemberImage member, ProbeResult result, boolean unhealthy, String clusterId, Epoch epoch) {
         String open = unhealthy ? "open" : "closed";
@@ -47,7 +49,7 @@ public record NodeStatus(MemberImage member, String state, String reason, String
         if (!report.clusterId().isEmpty() && !report.clusterId().equals(clusterId)) {
             String reason = "it belongs to cluster " + report.clusterId() + ", this is " + clusterId
                     + "; start it on an empty data directory, or give this coordinator that cluster's state";
-            return new NodeStatus(member, "other_cluster", reason, breaker, report, "");
+            return new NodeStatus(member, OTHER_CLUSTER, reason, breaker, report, "");
         }
         NodeId expected = member.nodeId();
         if (expected != null && !expected.equals(report.nodeId())) {
@@ -79,6 +81,11 @@ public record NodeStatus(MemberImage member, String state, String reason, String
     /** Whether somebody else's disk is at this member's address. */
     boolean isAnotherNode() {
         return state.equals(OTHER_NODE);
+    }
+
+    /** Whether a disk of another cluster is at this member's address: the member is not there, and that node cannot take its place. */
+    boolean isDisplaced() {
+        return state.equals(OTHER_CLUSTER) && report != null && member.bound() && !member.is(report.nodeId());
     }
 
     /** Whether it was silent too often. */

@@ -47,6 +47,18 @@ class NodeStatusTest {
         assertThat(NodeStatus.of(KNOWN, silent, true, "c1", new Epoch(7)).state()).isEqualTo("unhealthy");
     }
 
+    @Test
+    void onlyAKnownMemberIsDisplacedAndOnlyByAnotherNodeOfAnotherCluster() {
+        assertThat(isDisplaced(KNOWN, "node-b", "c2")).isTrue();
+        assertThat(isDisplaced(KNOWN, "node-a", "c2")).as("it is there: this coordinator may be wrong").isFalse();
+        assertThat(isDisplaced(KNOWN, "node-b", "c1")).as("that one may take its place").isFalse();
+        assertThat(isDisplaced(NEW, "node-b", "c2")).isFalse();
+    }
+
+    private static boolean isDisplaced(MemberImage member, String node, String cluster) {
+        return NodeStatus.of(member, answer(node, cluster, 7, ""), false, "c1", new Epoch(7)).isDisplaced();
+    }
+
     private static ProbeResult answer(String node, String cluster, long seen, String trouble) {
         return new ProbeResult.Answered(new NodeReport(
                 new NodeId(node), "1", cluster, "", new Epoch(seen), Epoch.NONE, false, "primary", Lsn.NONE, Lsn.NONE, 0, 0, CopyState.WHOLE, Duration.ZERO, false, false, Duration.ZERO, false, trouble, null, null, Map.of(), 0), "");
