@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A group whose primary is gone while its replica, which had given up its own copy, was still taking files. */
 class DamagedLastCopyE2E {
@@ -57,6 +58,9 @@ class DamagedLastCopyE2E {
         String labels = "{group=\"sg0\",node=\"" + replica.uri() + "\"}";
         double done = await().atMost(PATIENCE).until(() -> group.figure("lynse_replication_files_bytes_done" + labels), bytes -> bytes > 0);
         assertThat(group.figure("lynse_replication_files_bytes" + labels)).as("all that is to be copied").isGreaterThan(done);
+        JsonNode progress = group.api().get("/cluster_info?tables=false").orFail("cluster_info").params().at("/shard_groups/0/nodes/1/catch_up");
+        assertThat(progress.path("phase").asString()).isEqualTo("fetching");
+        assertThat(progress.path("bytes_done").asLong()).isBetween((long) done, progress.path("bytes_total").asLong());
         primary.kill();
         Map<String, ?> forced = Map.of("group", "sg0", "to", replica.uri());
         await().atMost(PATIENCE).untilAsserted(() -> {
