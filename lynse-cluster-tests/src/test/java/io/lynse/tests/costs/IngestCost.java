@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
  * What a replica adds to the cost of writes. A group with one and a group without take turns on the same machine, so that other work there meets both;
  * each round fills a fresh collection. Processor time is that of the shard nodes until they have folded and merged what they took; that of the
- * coordinators, which is the same for both, would make the ratio look better.
+ * coordinators, which is the same for both, would make the ratio look better, and is only told beside it.
  */
 final class IngestCost implements Part {
 
@@ -25,8 +26,17 @@ final class IngestCost implements Part {
     private static final double AT_REST = 0.15; // of a core, by all nodes of a cluster together
     private static final int LOOKS_MAX = 120;
 
-    /** One round of one setup. */
-    private record Round(double rowsPerSecond, double cpuMicrosPerRow) {}
+    /** One round of one setup. Processor time in microseconds per row. */
+    private record Round(double rowsPerSecond, double primaryCpu, double replicaCpu, double coordinatorCpu) {
+
+        double shardsCpu() {
+            return primaryCpu + replicaCpu;
+        }
+
+        double clusterCpu() {
+            return shardsCpu() + coordinatorCpu;
+        }
+    }
 
     @Override
     public List<Figure> measure(Path folder) throws IOException, InterruptedException {
@@ -43,14 +53,17 @@ final class IngestCost implements Part {
             }
             double[] millis = singleWrites(two);
             double rate = median(alone, Round::rowsPerSecond);
-            double cpu = median(alone, Round::cpuMicrosPerRow);
+            double cpu = median(alone, Round::shardsCpu);
             return List.of(
                     Figure.told("rows per second, primary alone", rate, ""),
                     Figure.told("rows per second, primary and replica", median(replicated, Round::rowsPerSecond), ""),
                     Figure.atLeast(45, "their ratio", 100 * median(replicated, Round::rowsPerSecond) / rate, "%"),
                     Figure.told("CPU per row, primary alone", cpu, "us"),
-                    Figure.told("CPU per row, primary and replica", median(replicated, Round::cpuMicrosPerRow), "us"),
-                    Figure.atMost(2.0, "their ratio", median(replicated, Round::cpuMicrosPerRow) / cpu, ""),
+                    Figure.told("CPU per row, primary and replica", median(replicated, Round::shardsCpu), "us"),
+                    Figure.atMost(2.0, "their ratio", median(replicated, Round::shardsCpu) / cpu, ""),
+                    Figure.told("CPU per row, that primary", median(replicated, Round::primaryCpu), "us"),
+                    Figure.told("CPU per row, its replica", median(replicated, Round::replicaCpu), "us"),
+                    Figure.told("the ratio with the coordinators counted", median(replicated, Round::clusterCpu) / median(alone, Round::clusterCpu), ""),
                     Figure.atMost(10, "one row acknowledged by both, idle, p50", millis[millis.length / 2], "ms"),
                     Figure.atMost(40, "one row acknowledged by both, idle, p99", millis[millis.length * 99 / 100], "ms"));
         }
@@ -59,13 +72,22 @@ final class IngestCost implements Part {
     private static Round ingest(ServerCluster cluster) throws IOException, InterruptedException {
         Rows rows = Rows.fresh(cluster, "ingest");
         awaitRest(cluster.shards());
-        double before = ServerCluster.cpu(cluster.shards());
+        List<Node> shards = cluster.shards();
+        DoubleSupplier primary = cpuFromNow(shards.subList(0, 1));
+        DoubleSupplier replica = cpuFromNow(shards.subList(1, shards.size()));
+        DoubleSupplier coordinator = cpuFromNow(List.of(cluster.coordinator()));
         long begun = System.nanoTime();
         rows.fill(0, ROWS);
         double seconds = (System.nanoTime() - begun) / 1e9;
         rows.post("/checkpoint", Map.of()).orFail("checkpoint");
         awaitRest(cluster.shards());
-        return new Round(ROWS / seconds, (ServerCluster.cpu(cluster.shards()) - before) * 1e6 / ROWS);
+        return new Round(ROWS / seconds, primary.getAsDouble(), replica.getAsDouble(), coordinator.getAsDouble());
+    }
+
+    /** @return tells what those nodes have taken since, in microseconds per row of a round */
+    private static DoubleSupplier cpuFromNow(List<Node> nodes) {
+        double before = ServerCluster.cpu(nodes);
+        return () -> (ServerCluster.cpu(nodes) - before) * 1e6 / ROWS;
     }
 
     /** Until nothing is left to do behind the scenes, or for half a minute. */

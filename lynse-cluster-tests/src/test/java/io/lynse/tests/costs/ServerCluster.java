@@ -64,6 +64,10 @@ final class ServerCluster implements AutoCloseable {
         return groups.stream().flatMap(List::stream).toList();
     }
 
+    Node coordinator() {
+        return coordinator;
+    }
+
     List<Node> nodes() {
         return Stream.concat(shards().stream(), Stream.of(coordinator)).toList();
     }
