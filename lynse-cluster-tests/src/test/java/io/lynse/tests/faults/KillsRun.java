@@ -26,13 +26,16 @@ import org.junit.jupiter.api.Test;
 
 /**
  * How long clients wait when a node goes away, at default settings: {@code -Dlynse.kills=3} times each {@link Outage}. Three groups with replicas, a
- * writer and a reader for each group and one who searches all of them through a coordinator, all requests with 10 seconds left. A round passes when no request failed and no gap is
+ * writer and a reader for each group and one who searches all of them, all requests with 10 seconds left. They go through the leading coordinator and the standby
+ * in turns, as behind a load balancer. A round passes when no request failed and no gap is
  * longer than the outage may cause. The figures mean something only on a machine that does nothing else. Nodes run as {@code bin/lynse serve} starts them;
- * {@code -Dlynse.small-nodes=true} gives them the JVM of the fault suite's.
+ * {@code -Dlynse.small-nodes=true} gives them the JVM of the fault suite's. {@code -Dlynse.rows=N} are there before the first outage.
  */
 class KillsRun {
 
     private static final int KILLS = Integer.getInteger("lynse.kills", 3);
+    private static final int ROWS = Integer.getInteger("lynse.rows", 0);
+    private static final int ROWS_AT_ONCE = 1_000;
     private static final String JVM = Boolean.getBoolean("lynse.small-nodes") ? Member.SMALL_JVM : Member.SERVER_JVM;
     private static final Duration PATIENCE = Duration.ofSeconds(300);
     private static final Duration AFTER = Duration.ofSeconds(8); // longer than any gap that may be
@@ -47,9 +50,10 @@ class KillsRun {
      * What happened to whom.
      * @param group   of the node; -1: it is a coordinator
      * @param ledRaft whether the node was the Raft leader, as far as coordinators knew
+     * @param standby whether the clients went through the standby coordinator
      * @param begun   {@code System.nanoTime()}, as is {@code ended}
      */
-    private record Event(int group, boolean ledRaft, Instant at, long begun, long ended) {}
+    private record Event(int group, boolean ledRaft, boolean standby, Instant at, long begun, long ended) {}
 
     /**
      * Longest gaps and waits, seconds.
@@ -57,7 +61,7 @@ class KillsRun {
      * @param others  the longest gap of writes to groups that were not befallen; 0: there were none
      * @param longest the longest request since the clients began, which was before the outage
      */
-    private record Round(Instant at, boolean ledRaft, double writes, double reads, double searches, double others, double longest, List<String> failures) {
+    private record Round(Instant at, boolean ledRaft, boolean standby, double writes, double reads, double searches, double others, double longest, List<String> failures) {
 
         boolean isOverBar(Outage outage) {
             return Math.max(Math.max(writes, reads), searches) > outage.gapMaxSeconds() || others > OTHERS_MAX_SECONDS;
@@ -104,9 +108,10 @@ class KillsRun {
             cluster.start();
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> created(cluster));
             keepers = GroupRows.of(cluster.leader().node().api(), DATABASE, COLLECTION);
+            fill(cluster.leader().node().api());
             for (int i = 0; i < KILLS; i++) {
                 for (Outage outage : outages) {
-                    Round round = round(cluster, outage);
+                    Round round = round(cluster, outage, outage.goesByStandby(i));
                     System.out.printf("%s: %s%n", outage, round);
                     ROUNDS.computeIfAbsent(outage, _ -> new ArrayList<>()).add(round);
                     if (!round.passes(outage)) failed.add(outage + ": " + round);
@@ -123,9 +128,13 @@ class KillsRun {
                 && api.post("/required_collection", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "dim", 1)).status() == 200;
     }
 
-    private Round round(LiveCluster cluster, Outage outage) throws IOException, InterruptedException {
+    private void fill(Api api) throws IOException {
+        while (nextId.get() < ROWS) api.call("/upsert", rows(LongStream.generate(nextId::getAndIncrement).limit(ROWS_AT_ONCE).boxed().toList()));
+    }
+
+    private Round round(LiveCluster cluster, Outage outage, boolean standby) throws IOException, InterruptedException {
         Member victim = victim(cluster, outage);
-        Member door = outage.victim() == Fault.Victim.LEADING_COORDINATOR ? cluster.are(Fault.Victim.STANDBY_COORDINATOR).getFirst() : cluster.leader();
+        Member door = standby ? cluster.are(Fault.Victim.STANDBY_COORDINATOR).getFirst() : cluster.leader();
         Event event;
         List<Client> writers = new ArrayList<>();
         List<Client> readers = new ArrayList<>();
@@ -151,7 +160,7 @@ class KillsRun {
             long begun = System.nanoTime();
             outage.begin(cluster, victim, "sg" + group);
             TimeUnit.NANOSECONDS.sleep(Math.max(0, begun + AFTER.toNanos() - System.nanoTime()));
-            event = new Event(group, ledRaft, at, begun, System.nanoTime());
+            event = new Event(group, ledRaft, standby, at, begun, System.nanoTime());
         } finally {
             writers.forEach(Client::close);
             readers.forEach(Client::close);
@@ -194,7 +203,7 @@ class KillsRun {
         all.addAll(readers);
         all.add(searcher);
         double longest = all.stream().mapToDouble(Client::longest).max().orElse(0);
-        return new Round(event.at, event.ledRaft, writes, reads, searcher.gap(event.begun, event.ended), others, longest, all.stream().flatMap(client -> client.failures().stream()).toList());
+        return new Round(event.at, event.ledRaft, event.standby, writes, reads, searcher.gap(event.begun, event.ended), others, longest, all.stream().flatMap(client -> client.failures().stream()).toList());
     }
 
     private long rowIn(String group) {
@@ -206,7 +215,11 @@ class KillsRun {
     }
 
     private static Map<String, ?> row(long id) {
-        return Map.of("database_name", DATABASE, "collection_name", COLLECTION, "ids", List.of(id), "vectors", List.of(List.of((float) id)));
+        return rows(List.of(id));
+    }
+
+    private static Map<String, ?> rows(List<Long> ids) {
+        return Map.of("database_name", DATABASE, "collection_name", COLLECTION, "ids", ids, "vectors", ids.stream().map(id -> List.of(id.floatValue())).toList());
     }
 
     private static Client.Request read(long id) {

@@ -55,6 +55,11 @@ enum Outage {
         return victim == Fault.Victim.LEADING_COORDINATOR || victim == Fault.Victim.STANDBY_COORDINATOR;
     }
 
+    /** Whether the clients go through the standby coordinator that time, counted from 0: every other time, unless only one is left to them. */
+    boolean goesByStandby(int time) {
+        return befallsCoordinator() ? victim == Fault.Victim.LEADING_COORDINATOR : time % 2 == 1;
+    }
+
     /** @return whether it may befall the primary of a group. @param leads whether that is the Raft leader, too */
     boolean suits(boolean leads) {
         return leads == (victim == Fault.Victim.RAFT_LEADER);
