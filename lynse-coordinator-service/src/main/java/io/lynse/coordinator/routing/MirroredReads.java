@@ -10,6 +10,8 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,7 +21,8 @@ import java.util.function.LongSupplier;
 /**
  * Now and then has a read answered once more, by a replica of each of its groups; nobody waits for that. Replicas are else asked for nothing, and one that takes
  * over would load its indexes and compile its code while all clients wait for it. (MongoDB's replica sets do the same, by the same name.) One at a time with a long pause
- * behind it, so that it costs a replica little, however much is asked here. Safe for use by several threads.
+ * behind it, so that it costs a replica little, however much is asked here. Each group has its own pause, which ends when the group changes: a cold replica's slow answer
+ * must not keep another one cold that has just come back. Safe for use by several threads.
  */
 final class MirroredReads {
 
@@ -28,35 +31,35 @@ final class MirroredReads {
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
 
-    /** Times what the slowest answer took. */
+    /** Times what the answer took. */
     private static final int PAUSE = 39;
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    /** @param version of the group when its replica was asked */
+    private record Pause(long version, long endsNanos) {}
 
     private final Reach reach;
     private final Executor threads;
     private final LongSupplier nanos;
     private final AtomicBoolean running = new AtomicBoolean();
-    private volatile long pauseEnds;
+    private final Map<ShardGroupId, Pause> pauses = new ConcurrentHashMap<>();
 
     /** @param nanos a clock like {@link System#nanoTime} */
     MirroredReads(Reach reach, Executor threads, LongSupplier nanos) {
         this.reach = reach;
         this.threads = threads;
         this.nanos = nanos;
-        this.pauseEnds = nanos.getAsLong();
     }
 
     /** @param took until the read was answered */
     void offer(List<ShardGroupId> groups, Duration took, GroupReads.Attempt<?> read) {
-        if (took.compareTo(QUICK) > 0 || nanos.getAsLong() - pauseEnds < 0 || !running.compareAndSet(false, true)) return;
+        if (took.compareTo(QUICK) > 0 || groups.stream().noneMatch(this::isDue) || !running.compareAndSet(false, true)) return;
         try {
             threads.execute(() -> {
-                long longest = 0;
                 try {
-                    for (ShardGroupId group : groups) longest = Math.max(longest, atReplica(group, read));
+                    for (ShardGroupId group : groups) if (isDue(group)) mirror(reach.image().group(group), read);
                 } finally {
-                    pauseEnds = nanos.getAsLong() + Math.max(PAUSE_MIN.toNanos(), PAUSE * longest);
                     running.set(false);
                 }
             });
@@ -65,14 +68,27 @@ final class MirroredReads {
         }
     }
 
-    /** @return nanoseconds that it took */
-    private long atReplica(ShardGroupId id, GroupReads.Attempt<?> read) {
+    private boolean isDue(ShardGroupId group) {
+        Pause pause = pauses.get(group);
+        return pause == null || nanos.getAsLong() - pause.endsNanos() >= 0 || pause.version() != reach.image().group(group).version();
+    }
+
+    private void mirror(ShardGroupImage group, GroupReads.Attempt<?> read) {
         long begun = nanos.getAsLong();
-        ShardGroupImage group = reach.image().group(id);
+        try {
+            atReplica(group, read);
+        } finally {
+            long now = nanos.getAsLong();
+            pauses.put(group.id(), new Pause(group.version(), now + Math.max(PAUSE_MIN.toNanos(), PAUSE * (now - begun))));
+        }
+    }
+
+    private void atReplica(ShardGroupImage group, GroupReads.Attempt<?> read) {
+        ShardGroupId id = group.id();
         List<MemberImage> replicas = group.activeMembers().stream()
                 .filter(member -> !member.equals(group.primary()) && member.bound() && !reach.suspicions().silent(member.uri()))
                 .toList();
-        if (replicas.isEmpty()) return 0;
+        if (replicas.isEmpty()) return;
         MemberImage replica = replicas.get(ThreadLocalRandom.current().nextInt(replicas.size()));
         var fence = new ReadFence(id, group.epoch(), Confirmation.NONE); // the primary should not notice
         try {
@@ -80,6 +96,5 @@ final class MirroredReads {
         } catch (LynseException unanswered) {
             // Whoever needs the answer has it from the primary.
         }
-        return nanos.getAsLong() - begun;
     }
 }

@@ -8,11 +8,13 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
@@ -27,15 +29,19 @@ import org.junit.jupiter.api.Test;
 class MirroredReadsTest {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
+    private static final ShardGroupId SG1 = new ShardGroupId("sg1");
     private static final Duration QUICK = Duration.ofMillis(100);
     private static final MemberImage PRIMARY = member(1);
     private static final MemberImage REPLICA = member(2);
     private static final MemberImage STALE = member(3);
+    private static final MemberImage OTHER_REPLICA = member(5);
 
     private final ShardClients shards = ShardClients.over(FakeShard::channel);
     private final KnownNodes known = new KnownNodes();
-    private final Reach reach = new Reach(new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(new ShardGroupImage(
-            SG0, PRIMARY, new Epoch(1), 1, List.of(new ReplicaImage(REPLICA, ReplicaState.ACTIVE), new ReplicaImage(STALE, ReplicaState.STALE)))))), shards, known);
+    private final MemoryAuthority authority = new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(
+            new ShardGroupImage(SG0, PRIMARY, new Epoch(1), 1, List.of(new ReplicaImage(REPLICA, ReplicaState.ACTIVE), new ReplicaImage(STALE, ReplicaState.STALE))),
+            new ShardGroupImage(SG1, member(4), new Epoch(1), 1, List.of(new ReplicaImage(OTHER_REPLICA, ReplicaState.ACTIVE))))));
+    private final Reach reach = new Reach(authority, shards, known);
     private final AtomicLong now = new AtomicLong();
     private final MirroredReads mirrored = new MirroredReads(reach, Runnable::run, now::get);
     private final List<String> asked = new ArrayList<>();
@@ -73,6 +79,30 @@ class MirroredReadsTest {
             now.addAndGet(Duration.ofMillis(100).toNanos());
         }
         assertThat(asked).hasSize(2);
+    }
+
+    @Test
+    void aColdReplicaKeepsNoOtherGroupCold() {
+        offerToBothWhileTheFirstIsCold();
+        now.addAndGet(Duration.ofMillis(200).toNanos());
+        offerToBothWhileTheFirstIsCold();
+        assertThat(asked).containsExactly(REPLICA.uri(), OTHER_REPLICA.uri(), OTHER_REPLICA.uri());
+    }
+
+    @Test
+    void aPauseEndsWhenAMemberComesBack() {
+        offerToBothWhileTheFirstIsCold();
+        authority.propose(new Command.MarkActive(SG0, STALE, new Epoch(1), 1), Deadline.after(Duration.ofMinutes(1)));
+        asked.clear();
+        offer();
+        assertThat(asked).hasSize(1);
+    }
+
+    private void offerToBothWhileTheFirstIsCold() {
+        mirrored.offer(List.of(SG0, SG1), QUICK, (node, fence, deadline) -> {
+            if (node.address().uri().equals(REPLICA.uri())) now.addAndGet(Duration.ofSeconds(1).toNanos());
+            return asked.add(node.address().uri());
+        });
     }
 
     /** On machines that replicas share with primaries, cold ones would slow each other down. */
