@@ -31,6 +31,9 @@ final class MirroredReads {
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
 
+    /** A cold replica's first answer takes seconds, and it needs several until it is warm. */
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
+
     /** Times what the answer took. */
     private static final int PAUSE = 39;
 
@@ -79,7 +82,7 @@ final class MirroredReads {
             atReplica(group, read);
         } finally {
             long now = nanos.getAsLong();
-            pauses.put(group.id(), new Pause(group.version(), now + Math.max(PAUSE_MIN.toNanos(), PAUSE * (now - begun))));
+            pauses.put(group.id(), new Pause(group.version(), now + Math.clamp(PAUSE * (now - begun), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
         }
     }
 

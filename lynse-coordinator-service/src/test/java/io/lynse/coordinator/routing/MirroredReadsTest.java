@@ -90,6 +90,14 @@ class MirroredReadsTest {
     }
 
     @Test
+    void aColdReplicaIsNotLeftColdForLong() {
+        offerToBothWhileTheFirstIsCold();
+        now.addAndGet(Duration.ofSeconds(20).toNanos());
+        offer();
+        assertThat(asked).endsWith(REPLICA.uri() + " NONE");
+    }
+
+    @Test
     void aPauseEndsWhenAMemberComesBack() {
         offerToBothWhileTheFirstIsCold();
         authority.propose(new Command.MarkActive(SG0, STALE, new Epoch(1), 1), Deadline.after(Duration.ofMinutes(1)));
