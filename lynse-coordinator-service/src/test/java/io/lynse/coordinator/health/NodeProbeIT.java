@@ -3,6 +3,7 @@ package io.lynse.coordinator.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -60,11 +61,17 @@ class NodeProbeIT {
 
     @BeforeEach
     void listen() {
-        node.createContext("/healthz", exchange -> {
-            exchange.sendResponseHeaders(status, -1);
-            exchange.close();
-        });
+        node.createContext("/healthz", exchange -> answer(exchange, status));
+        node.createContext("/", exchange -> answer(exchange, 404));
         node.start();
+    }
+
+    /** Reads the request first, as a node does: the JDK's own 404 closes the connection, which may break while the caller still sends. */
+    private static void answer(HttpExchange exchange, int code) throws IOException {
+        try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(code, -1);
+        }
     }
 
     @AfterEach
@@ -82,10 +89,7 @@ class NodeProbeIT {
 
     @Test
     void aNodeThatRefusesTheKeyByHttpSaysSoToo() {
-        node.createContext(GrpcWeb.PATH, exchange -> {
-            exchange.sendResponseHeaders(401, -1);
-            exchange.close();
-        });
+        node.createContext(GrpcWeb.PATH, exchange -> answer(exchange, 401));
         assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
                 .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("it refuses this coordinator's key"));
     }
