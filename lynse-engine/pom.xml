@@ -21,6 +21,8 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
+    <!-- Reads segments written by earlier releases after Lucene changes its default codec. -->
+    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-backward-codecs</artifactId><scope>runtime</scope></dependency>
     <!-- Filters: a grammar instead of a parser by hand, and patterns of clients in linear time. -->
     <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
