@@ -1,8 +1,14 @@
-# Two shard groups in containers: build the jars (mvn -DskipTests package), then docker compose up --build.
+# Two shard groups in containers: docker compose up --build. For offline builds, see docker/README.md.
 # Ports are open to this machine only; gRPC (port + 10000) stays inside the network.
 name: lynse
 
+# One service builds each image and the others reuse it: concurrent builds of the same tag race.
+x-build: &build
+  context: .
+  dockerfile: docker/Dockerfile
+
 x-service: &service
+  pull_policy: never # the images are built locally and exist in no registry
   restart: unless-stopped
   read_only: true
   tmpfs: ["/tmp:exec"] # the network library unpacks its native part there
@@ -19,22 +25,12 @@ x-memory: &memory
 
 x-shard: &shard
   <<: *service
-  build:
-    context: .
-    dockerfile: docker/Dockerfile
-    args:
-      SERVICE: lynse-shard-service
   image: lynse-shard:local
   command: [--config, /run/secrets/shard.json]
   secrets: [shard.json]
 
 x-coordinator: &coordinator
   <<: *service
-  build:
-    context: .
-    dockerfile: docker/Dockerfile
-    args:
-      SERVICE: lynse-coordinator-service
   image: lynse-coordinator:local
   command: [--config, /run/secrets/coordinator.json]
   secrets: [coordinator.json]
@@ -47,6 +43,9 @@ x-coordinator: &coordinator
 services:
   sg0-primary:
     <<: *shard
+    build:
+      <<: *build
+      args: {SERVICE: lynse-shard-service, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
     environment: {<<: *memory, LYNSE_PORT: "7638"}
     ports: ["127.0.0.1:7638:7638"]
     volumes: ["sg0-primary:/data"]
@@ -68,6 +67,9 @@ services:
 
   coordinator:
     <<: *coordinator
+    build:
+      <<: *build
+      args: {SERVICE: lynse-coordinator-service, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
     environment:
       <<: *memory
       LYNSE_ROLE: coordinator

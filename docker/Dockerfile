@@ -1,10 +1,31 @@
-# One service per image: --build-arg SERVICE=lynse-shard-service or lynse-coordinator-service, context: the project's folder.
-# The jar is built on the host (mvn -DskipTests package); both the classic builder and BuildKit take this file.
+# Builds the image of one service. The context is the repository root. See docker/README.md.
+#   SERVICE        lynse-shard-service or lynse-coordinator-service
+#   PREBUILT_JARS  empty: Maven builds the jars in the first stage. 1: the jars in */target are used.
+# This file works with BuildKit and with the classic builder.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
+ARG MAVEN_IMAGE=maven:3.9-eclipse-temurin-25
+ARG PREBUILT_JARS=
+# The classic builder pulls the image of every stage, even an unused one. So prebuilt jars replace the image itself.
+ARG PREBUILT_IMAGE=${PREBUILT_JARS:+$BASE_IMAGE}
+
+# This stage does not depend on SERVICE, so both images share one Maven run.
+FROM ${PREBUILT_IMAGE:-$MAVEN_IMAGE} AS jars
+ARG PREBUILT_JARS
+WORKDIR /src
+COPY . .
+# The antrun plugin only creates the class archives of bin/lynse. The last stage creates the image's own archive.
+RUN case "$PREBUILT_JARS" in \
+      '') rm -rf lynse-*/target && \
+          mvn -Dmaven.test.skip -Dmaven.antrun.skip -Dspotless.check.skip \
+            -pl lynse-shard-service,lynse-coordinator-service -am package ;; \
+      1) ls lynse-*/target/*-app.jar || \
+          { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
+      *) echo "PREBUILT_JARS must be 1 or empty, not $PREBUILT_JARS" >&2; exit 1 ;; \
+    esac
 
 FROM ${BASE_IMAGE} AS layers
 ARG SERVICE
-COPY ${SERVICE}/target/${SERVICE}-app.jar /work/app.jar
+COPY --from=jars /src/${SERVICE}/target/${SERVICE}-app.jar /work/app.jar
 RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work/layers
 
 FROM ${BASE_IMAGE}

@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
+export PREBUILT_JARS=1 # needs neither the Maven image nor a network
 compose() { docker compose --progress quiet -p lynse-check "$@"; }
 
 clean_up() {
@@ -34,6 +35,12 @@ for image in lynse-shard:local lynse-coordinator:local; do
   own=$((($(docker image inspect -f '{{.Size}}' $image) - base) / 1000000))
   echo "$image adds $own MB to its base"
   [ $own -le 130 ] || { echo "$image may add 130 MB to its base" >&2; exit 1; }
+  for limit_mib in 1024 4096; do
+    heap=$(docker run --rm --memory ${limit_mib}m --entrypoint java $image @jvm.options -XX:+PrintFlagsFinal -version 2>&1 |
+      awk '$2 == "MaxHeapSize" { print $4 / 1048576 }')
+    [ "$heap" = $((limit_mib / 4)) ] ||
+      { echo "$image has a heap of $heap MiB in a container of $limit_mib MiB, expected a quarter" >&2; exit 1; }
+  done
 done
 begun=$SECONDS
 compose up -d --wait --wait-timeout 300
