@@ -53,8 +53,8 @@ shard:
     pullPolicy: IfNotPresent
   # HTTP port; gRPC is that plus 10000, or minus 10000 above 55535. Part of every shard node's address, so it must not change later.
   port: 7638
-  # Largest heap of the JVM.
-  heap: 1g
+  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit.
+  heap: ""
   # Largest memory for small tables, filters and network buffers outside the heap.
   directMemory: 2g
   # Further options of the JVM.
@@ -114,8 +114,8 @@ coordinator:
   replicas: 2
   # HTTP port.
   port: 7637
-  # Largest heap of the JVM.
-  heap: 512m
+  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit.
+  heap: ""
   # Largest memory outside the heap for network buffers.
   directMemory: 1g
   # Further options of the JVM.
@@ -212,6 +212,16 @@ networkPolicy:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: monitoring
+  shard:
+    # Additional NetworkPolicy ingress rules for shard pods.
+    extraIngress: []
+    # Additional NetworkPolicy egress rules for shard pods, for example to a service mesh's control plane.
+    extraEgress: []
+  coordinator:
+    # Additional NetworkPolicy ingress rules for coordinator pods.
+    extraIngress: []
+    # Additional NetworkPolicy egress rules for coordinator pods.
+    extraEgress: []
 
 monitoring:
   serviceMonitor:
@@ -224,7 +234,7 @@ monitoring:
     # Labels by which a Prometheus chooses its monitors.
     labels: {}
   prometheusRule:
-    # Whether the alerts of monitoring/alerts.yaml are given to the Prometheus Operator. They expect the scrape jobs that `serviceMonitor` makes.
+    # Whether the alerts of monitoring/alerts.yaml are given to the Prometheus Operator. With `serviceMonitor` they cover this release only. Otherwise they cover all `lynse-shard` and `lynse-coordinator` scrape jobs.
     enabled: false
     # Labels by which a Prometheus chooses its rules.
     labels: {}

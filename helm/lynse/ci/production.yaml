@@ -92,6 +92,36 @@ networkPolicy:
           kubernetes.io/metadata.name: ingress-nginx
     - ipBlock:
         cidr: 10.0.0.0/8
+  shard:
+    extraIngress:
+      - from:
+          - namespaceSelector:
+              matchLabels:
+                kubernetes.io/metadata.name: mesh
+        ports:
+          - {port: 15008, protocol: TCP}
+    extraEgress:
+      - to:
+          - namespaceSelector:
+              matchLabels:
+                kubernetes.io/metadata.name: mesh
+        ports:
+          - {port: 15012, protocol: TCP}
+  coordinator:
+    extraIngress:
+      - from:
+          - namespaceSelector:
+              matchLabels:
+                kubernetes.io/metadata.name: mesh
+        ports:
+          - {port: 15020, protocol: TCP}
+    extraEgress:
+      - to:
+          - namespaceSelector:
+              matchLabels:
+                kubernetes.io/metadata.name: mesh
+        ports:
+          - {port: 4317, protocol: TCP}
 monitoring:
   serviceMonitor:
     enabled: true

@@ -54,10 +54,35 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if gt $port 55535 }}{{ sub $port 10000 }}{{ else }}{{ add $port 10000 }}{{ end -}}
 {{- end -}}
 
+{{- /*
+Name of a shard group's StatefulSet. Arguments: root, group (its name).
+Kubernetes appends up to 11 characters to this name for a pod label, which is limited to 63. So a name above 52
+characters is shortened, and a hash keeps it unique. A longer name does work if the revision hash happens to be short.
+So an existing StatefulSet keeps its name, which identifies its volumes and its nodes.
+*/ -}}
+{{- define "lynse.statefulSetName" -}}
+{{- $full := include "lynse.fullname" .root -}}
+{{- $name := printf "%s-%s" $full .group -}}
+{{- if gt (len $name) 52 -}}
+{{- if not (lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name) -}}
+{{- $suffix := printf "-%s-%s" (sha256sum $full | trunc 6) .group -}}
+{{- $name = printf "%s%s" ($full | trunc (int (sub 52 (len $suffix))) | trimSuffix "-") $suffix -}}
+{{- end -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{- /* Value of the `release` label on metrics and alerts. Release names are unique only within a namespace. */ -}}
+{{- define "lynse.releaseLabel" -}}
+{{- .Release.Namespace }}/{{ .Release.Name -}}
+{{- end -}}
+
 {{- /* Address of a shard node. Arguments: root, node ("sg0-0"). The name stays when the pod gets another IP. */ -}}
 {{- define "lynse.nodeUri" -}}
 {{- $full := include "lynse.fullname" .root -}}
-http://{{ $full }}-{{ .node }}.{{ $full }}-shards.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}:{{ .root.Values.shard.port }}
+{{- $ordinalSuffix := regexFind "-[0-9]+$" .node -}}
+{{- $set := include "lynse.statefulSetName" (dict "root" .root "group" (trimSuffix $ordinalSuffix .node)) -}}
+http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}:{{ .root.Values.shard.port }}
 {{- end -}}
 
 {{- /* All shard nodes by name, the first of every group before the second of any, so that the first three lie in as many groups as can be. */ -}}
@@ -109,8 +134,9 @@ http://{{ $full }}-{{ .node }}.{{ $full }}-shards.{{ .root.Release.Namespace }}.
 - name: {{ $name }}
   value: {{ include "lynse.text" $value }}
 {{- end }}
+{{- $heap := ternary "-XX:MaxRAMPercentage=25" (printf "-Xmx%s" .service.heap) (empty .service.heap) }}
 - name: JDK_JAVA_OPTIONS
-  value: {{ printf "-Xmx%s -XX:MaxDirectMemorySize=%s %s" .service.heap .service.directMemory .service.javaOptions | trim | quote }}
+  value: {{ printf "%s -XX:MaxDirectMemorySize=%s %s" $heap .service.directMemory .service.javaOptions | trim | quote }}
 {{- end -}}
 
 {{- /* Numbers reach templates as floats: 10000000 must not become 1e+07. */ -}}
@@ -169,6 +195,15 @@ topologySpreadConstraints:
     labelSelector:
       matchLabels: {{- $.labels | nindent 8 }}
 {{- end }}
+{{- end -}}
+
+{{- /* Egress rule for DNS. Policies apply to the DNS pod's port, which is 5353 on OpenShift. */ -}}
+{{- define "lynse.dnsEgress" -}}
+- ports:
+    - {port: 53, protocol: UDP}
+    - {port: 53, protocol: TCP}
+    - {port: 5353, protocol: UDP}
+    - {port: 5353, protocol: TCP}
 {{- end -}}
 
 {{- /* Probes ask a process about itself alone, so a failing peer restarts nobody. Argument: seconds that a start may take. */ -}}

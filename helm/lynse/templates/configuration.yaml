@@ -20,19 +20,17 @@ metadata:
     {{- include "lynse.labels" . | nindent 4 }}
     {{- include "lynse.selectorLabels" . | nindent 4 }}
 type: Opaque
-stringData:
+# The API server merges stringData into data, so a key that is removed from stringData would stay valid.
+data:
   {{- with .Values.auth.clientKey }}
-  {{ $.Values.auth.clientKeyEntry }}: {{ trim . | quote }}
+  {{ $.Values.auth.clientKeyEntry }}: {{ trim . | b64enc | quote }}
   {{- end }}
   {{- with .Values.auth.shardKey }}
-  {{ $.Values.auth.shardKeyEntry }}: {{ trim . | quote }}
+  {{ $.Values.auth.shardKeyEntry }}: {{ trim . | b64enc | quote }}
   {{- end }}
-  {{- with .Values.auth.acceptedClientKeys }}
-  accepted-client-keys: {{ trim . | quote }}
-  {{- end }}
-  {{- with .Values.auth.acceptedShardKeys }}
-  accepted-shard-keys: {{ trim . | quote }}
-  {{- end }}
+  # Written even when empty. This overwrites retired keys in a Secret that was created with stringData.
+  accepted-client-keys: {{ trim .Values.auth.acceptedClientKeys | b64enc | quote }}
+  accepted-shard-keys: {{ trim .Values.auth.acceptedShardKeys | b64enc | quote }}
 {{- end }}
 {{- if .Values.serviceAccount.create }}
 ---

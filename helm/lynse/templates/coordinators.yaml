@@ -37,6 +37,12 @@ spec:
           image: {{ include "lynse.image" (dict "root" . "image" .Values.coordinator.image) }}
           imagePullPolicy: {{ .Values.coordinator.image.pullPolicy }}
           securityContext: {{- toYaml .Values.containerSecurityContext | nindent 12 }}
+          # An IPv6 address needs brackets in a URI, and the address family is known only in the pod.
+          command: [sh, -c]
+          args:
+            - |
+              case $POD_IP in *:*) export LYNSE_COORDINATOR_URI="http://[$POD_IP]:$LYNSE_PORT" ;; esac
+              exec java @jvm.options -jar app.jar
           env:
             - name: LYNSE_ROLE
               value: coordinator

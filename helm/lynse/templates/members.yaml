@@ -4,21 +4,22 @@
 insist() { # new pods have to start first, and a primary that is taken away has to hand over
   until ask "$@"; do sleep 2; done
 }
-members() { # those pods of a group that the cluster knows
+members() { # members PREFIX: the pods of one StatefulSet that are cluster members
   until known=$(ask '/cluster_info?tables=false'); do sleep 2; done
-  echo "$known" | grep -o "\"http://{{ $full }}-$1-[0-9]*\.{{ $full }}-shards\.[^\" ]*\"" | tr -d '"' | sort -u # texts may name them, too
+  echo "$known" | grep -o "\"$1-[0-9]*\.{{ $full }}-shards\.[^\" ]*\"" | tr -d '"' | sort -u # texts may name them, too
 }
 settle() { # settle GROUP URI...
   group=$1 first=$2
+  prefix=${first%%-0.*} # http://STATEFULSET
   shift
-  if [ -z "$(members "$group")" ]; then
+  if [ -z "$(members "$prefix")" ]; then
     others=$(shift; for uri; do printf ', "%s"' "$uri"; done) # all at once: a group with fewer members than a write needs is refused
     insist /cluster/add-group "{\"name\": \"$group\", \"primary\": \"$first\", \"replicas\": [${others#, }]}"
   fi
   for uri; do
     insist /cluster/add-replica "{\"group\": \"$group\", \"uri\": \"$uri\"}"
   done
-  for uri in $(members "$group"); do
+  for uri in $(members "$prefix"); do
     case " $* " in
       *" $uri "*) ;;
       *) insist /cluster/remove-replica "{\"group\": \"$group\", \"uri\": \"$uri\"}" ;;

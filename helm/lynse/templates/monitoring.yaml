@@ -37,6 +37,8 @@ spec:
           replacement: lynse-{{ $component }}
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
+        - targetLabel: release
+          replacement: {{ include "lynse.releaseLabel" $ | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -54,7 +56,12 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "monitoring/alerts.yaml" | nindent 2 }}
+  {{- $rules := .Files.Get "monitoring/alerts.yaml" }}
+  {{- /* Each release installs these rules. Without the filter, each alert would fire once per release. */}}
+  {{- if .Values.monitoring.serviceMonitor.enabled }}
+  {{- $rules = replace `release=~".*"` (printf "release=%q" (include "lynse.releaseLabel" .)) $rules }}
+  {{- end }}
+  {{- $rules | nindent 2 }}
 {{- end }}
 {{- with .Values.monitoring.dashboards }}
 {{- if .enabled }}

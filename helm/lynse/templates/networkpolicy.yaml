@@ -33,16 +33,19 @@ spec:
       ports:
         - {port: {{ $.Values.shard.port }}, protocol: TCP}
     {{- end }}
+    {{- with (.Values.networkPolicy.shard).extraIngress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   egress:
     - to:
         - podSelector:
             matchLabels: {{- $shard | nindent 14 }}
       ports:
         - {port: {{ $grpc }}, protocol: TCP}
-    # Names of the others.
-    - ports:
-        - {port: 53, protocol: UDP}
-        - {port: 53, protocol: TCP}
+    {{- include "lynse.dnsEgress" . | nindent 4 }}
+    {{- with (.Values.networkPolicy.shard).extraEgress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -66,6 +69,9 @@ spec:
             matchLabels: {{- include "lynse.selectorLabels" $ | nindent 14 }}
         {{- toYaml (concat . $.Values.networkPolicy.scrapers) | nindent 8 }}
       {{- end }}
+    {{- with (.Values.networkPolicy.coordinator).extraIngress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   egress:
     - to:
         - podSelector:
@@ -78,7 +84,8 @@ spec:
             matchLabels: {{- $coordinator | nindent 14 }}
       ports:
         - {port: {{ .Values.coordinator.port }}, protocol: TCP}
-    - ports:
-        - {port: 53, protocol: UDP}
-        - {port: 53, protocol: TCP}
+    {{- include "lynse.dnsEgress" . | nindent 4 }}
+    {{- with (.Values.networkPolicy.coordinator).extraEgress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 {{- end }}

@@ -5,7 +5,7 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $full }}-{{ $group.name }}
+  name: {{ include "lynse.statefulSetName" (dict "root" $ "group" $group.name) }}
   namespace: {{ $.Release.Namespace }}
   labels:
     {{- include "lynse.labels" $ | nindent 4 }}

@@ -10,11 +10,14 @@ import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.model.GrpcPort;
+import io.lynse.tests.processes.Repository;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,12 +129,13 @@ class ChartIT {
             pod.findValues("configMap").forEach(map -> chart.named("ConfigMap", map.at("/name").asText()));
             for (JsonNode reference : pod.findValues("secretKeyRef")) {
                 String name = reference.at("/name").asText();
-                // Keys that are accepted besides are there only while keys are changed, as in the values for production.
+                // Additional accepted keys are set only during a key rotation, as in the production values.
                 boolean isOptional = reference.at("/optional").asBoolean();
                 if (name.equals("keys-from-a-vault")) {
                     assertThat(reference.at("/key").asText()).isIn(isOptional ? List.of("accepted-client-keys", "accepted-shard-keys") : List.of("clients", "shards"));
                 } else {
-                    assertThat(chart.named("Secret", name).at("/stringData").has(reference.at("/key").asText())).isEqualTo(!isOptional || values.endsWith("production.yaml"));
+                    String key = chart.named("Secret", name).at("/data").path(reference.at("/key").asText()).asText();
+                    assertThat(!key.isEmpty()).isEqualTo(!isOptional || values.endsWith("production.yaml"));
                 }
             }
         }
@@ -228,6 +232,42 @@ class ChartIT {
         assertThat(told.stream().flatMap(words -> words.stream().skip(2)).map(NodeAddress::parse)).containsExactlyInAnyOrderElementsOf(cluster.nodes());
     }
 
+    /** Removing an entry from stringData does not remove it from the stored Secret, so the key would stay valid. */
+    @Test
+    void anUpgradeOverwritesRetiredKeys() throws IOException {
+        Path production = Helm.CHART.resolve("ci/production.yaml");
+        assertThat(secretEntries(render(production))).isEqualTo(Map.of(
+                "client-key", "for-clients", "accepted-client-keys", "of-last-year,of-next-year",
+                "shard-key", "between-nodes", "accepted-shard-keys", "between-new-nodes"));
+        Manifests rotated = render(production, "--set", "auth.acceptedClientKeys=,auth.acceptedShardKeys=");
+        assertThat(secretEntries(rotated)).isEqualTo(Map.of(
+                "client-key", "for-clients", "accepted-client-keys", "",
+                "shard-key", "between-nodes", "accepted-shard-keys", ""));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"10.1.2.3, http://10.1.2.3:7637", "fd00:10:244::5, http://[fd00:10:244::5]:7637"})
+    void aCoordinatorAdvertisesAValidUri(String podIp, String uri) throws Exception {
+        JsonNode container = render(Helm.CHART.resolve("ci/defaults.yaml"))
+                .named("Deployment", "release-lynse-coordinator").at("/spec/template/spec/containers/0");
+        Map<String, String> environment = variables(container);
+        environment.put("POD_IP", podIp);
+        environment.replaceAll((_, value) -> value.replace("$(POD_IP)", podIp)); // as the kubelet does
+        String java = "echo \"$LYNSE_COORDINATOR_URI\"; printf '%s\\n' java \"$@\"";
+        List<String> printed = ContainerScript.run(container, environment, Map.of("java", java), folder);
+        assertThat(printed.getFirst()).isEqualTo(uri);
+        assertThat(printed.subList(1, printed.size())).isEqualTo(imageEntrypoint());
+    }
+
+    @Test
+    void theHeapFollowsTheMemoryLimitUnlessItIsSet() throws IOException {
+        Path defaults = Helm.CHART.resolve("ci/defaults.yaml");
+        assertThat(javaOptions(render(defaults))).hasSize(3)
+                .allSatisfy(options -> assertThat(options).contains("-XX:MaxRAMPercentage=25").doesNotContain("-Xmx"));
+        assertThat(javaOptions(render(defaults, "--set", "shard.heap=3g,coordinator.heap=3g"))).hasSize(3)
+                .allSatisfy(options -> assertThat(options).contains("-Xmx3g"));
+    }
+
     /** Kubernetes refuses to change these fields of a StatefulSet; and a wider group is the same group. */
     @Test
     void anUpgradeCanScale() throws IOException {
@@ -252,6 +292,7 @@ class ChartIT {
             coordinator.replicas=0                                | replicas
             shard.settings.LYNSE_COORDINATOR_LEASE_SECS=3         | LYNSE_COORDINATOR_LEASE_SECS
             settings.LYNSE_PORT=1                                 | LYNSE_PORT
+            networkPolicy.shard.extraRules=1                      | extraRules
             shard.antiAffinity=maybe                              | antiAffinity
             groups[0].name=Sg0,groups[0].replicas=1               | name
             groups[0].name=a,groups[0].replicas=0,groups[1].name=a,groups[1].replicas=0 | two groups have one name
@@ -293,6 +334,26 @@ class ChartIT {
     private ClusterConfig cluster(Manifests chart) throws IOException {
         String text = chart.of("ConfigMap").map(map -> map.at("/data/cluster.json")).filter(JsonNode::isTextual).findFirst().orElseThrow().asText();
         return ClusterConfigFile.read(Files.writeString(folder.resolve("cluster.json"), text));
+    }
+
+    private static Map<String, String> secretEntries(Manifests chart) {
+        JsonNode secret = chart.named("Secret", "release-lynse-keys");
+        assertThat(secret.has("stringData")).as("the Secret uses stringData").isFalse();
+        var entries = new LinkedHashMap<String, String>();
+        secret.at("/data").forEachEntry((name, value) ->
+                entries.put(name, new String(Base64.getDecoder().decode(value.asText()), StandardCharsets.UTF_8)));
+        return entries;
+    }
+
+    private static List<String> imageEntrypoint() throws IOException {
+        String line = Files.readAllLines(Repository.root().resolve("docker/Dockerfile")).stream()
+                .filter(each -> each.startsWith("ENTRYPOINT ")).findFirst().orElseThrow();
+        return JSON.readTree(line.substring(line.indexOf('['))).valueStream().map(JsonNode::asText).toList();
+    }
+
+    private static Stream<String> javaOptions(Manifests chart) {
+        return chart.workloads().stream().flatMap(workload -> Manifests.containers(workload.at("/spec/template")))
+                .map(container -> variables(container).getOrDefault("JDK_JAVA_OPTIONS", ""));
     }
 
     private static Set<String> openPaths() throws ClassNotFoundException {

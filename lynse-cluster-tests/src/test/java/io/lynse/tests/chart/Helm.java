@@ -71,7 +71,10 @@ record Helm(Path program) {
     }
 
     private static Result run(List<String> command) throws IOException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        Path discoveryCache = Repository.root().resolve("lynse-cluster-tests/target/kube-cache");
+        builder.environment().put("KUBECACHEDIR", discoveryCache.toString()); // the default is in the user's home
+        Process process = builder.start();
         process.getOutputStream().close();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,6 +45,8 @@ class NetworkPolicyIT {
             Prometheus         | shard node  | 7638  | passes
             coordinator        | DNS         | 53    | passes
             shard node         | DNS         | 53    | passes
+            coordinator        | DNS         | 5353  | passes
+            shard node         | DNS         | 5353  | passes
             client             | shard node  | 7638  | is stopped
             client             | shard node  | 17638 | is stopped
             hook               | shard node  | 7638  | is stopped
@@ -67,6 +70,29 @@ class NetworkPolicyIT {
         assertThat(passes(chart, end(chart, from), end(chart, "coordinator"), 7637)).isEqualTo(passes);
     }
 
+    /** The production values add one rule per component and direction, each with a different port. */
+    @ParameterizedTest(name = "{0} -> {1}:{2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            mesh        | shard node  | 15008
+            shard node  | mesh        | 15012
+            mesh        | coordinator | 15020
+            coordinator | mesh        | 4317
+            """)
+    void anExtraRuleOpensOnlyItsOwnFlow(String from, String to, int port) throws IOException {
+        Manifests chart = render("production.yaml");
+        assertThat(List.of(15008, 15012, 15020, 4317))
+                .filteredOn(each -> passes(chart, end(chart, from), end(chart, to), each))
+                .containsExactly(port);
+    }
+
+    /** With {@code helm upgrade --reuse-values}, values that the installed chart did not have get no default. */
+    @Test
+    void theExtraRulesMayBeAbsent() throws IOException {
+        Manifests chart = Helm.installed().getLast().render(Helm.CHART.resolve("ci/defaults.yaml"),
+                "--set", "networkPolicy.shard=null,networkPolicy.coordinator=null");
+        assertThat(chart.of("NetworkPolicy")).hasSize(2).isEqualTo(render("defaults.yaml").of("NetworkPolicy").toList());
+    }
+
     private static Manifests render(String values) throws IOException {
         return Helm.installed().getLast().render(Helm.CHART.resolve("ci").resolve(values));
     }
@@ -80,6 +106,7 @@ class NetworkPolicyIT {
             case "ingress controller" -> End.anyPodOf("ingress-nginx");
             case "Prometheus" -> End.anyPodOf("monitoring");
             case "DNS" -> End.anyPodOf("kube-system");
+            case "mesh" -> End.anyPodOf("mesh");
             case "stranger" -> End.anyPodOf("default");
             case "load balancer" -> End.outside("10.0.0.0/8");
             default -> throw new IllegalArgumentException(name);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** A real Prometheus, as {@code .ci/tools} fetches it. */
-final class Prometheus implements AutoCloseable {
+public final class Prometheus implements AutoCloseable {
 
     private final Process process;
     private final Api api;
@@ -36,7 +36,7 @@ final class Prometheus implements AutoCloseable {
     }
 
     /** @return the path to a program of its package. Skips the test where it is missing, and fails it with CI=true. */
-    static String program(String name) {
+    public static String program(String name) {
         String found = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(folder -> Path.of(folder, name)).filter(Files::isExecutable)
                 .findFirst().map(Path::toString).orElse("");
         assumeTrue(!found.isEmpty() || "true".equals(System.getenv("CI")), name + " is not on the PATH: .ci/tools gets it");
