@@ -1,19 +1,19 @@
 package io.lynse.coordinator.config;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.http.text.JsonKeys;
+import io.lynse.http.text.TextFile;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Names;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Reads {@code cluster.json}. Whatever is wrong with it is one {@link ConfigException} that names the file, the key and the expected form. */
@@ -23,31 +23,44 @@ public final class ClusterConfigFile {
 
     private ClusterConfigFile() {}
 
+    /** Reads the file and prints its warnings on standard error, because logging has not started yet. */
     public static ClusterConfig read(Path path) {
+        return read(path, warning -> System.err.println("lynse: warning: " + warning));
+    }
+
+    static ClusterConfig read(Path path, Consumer<String> warnings) {
         String text;
         try {
-            text = Files.readString(path);
-        } catch (NoSuchFileException absent) {
-            throw new ConfigException("cluster config " + path + " does not exist");
-        } catch (IOException unreadable) {
-            throw new ConfigException("cluster config " + path + " cannot be read: " + unreadable.getMessage());
+            text = TextFile.read(path);
+        } catch (TextFile.UnreadableException e) {
+            throw new ConfigException("cluster config " + e.getMessage());
         }
-        return parse(path, text);
+        Json file = tree(path, text);
+        // Warnings come before validation: a misspelt key often explains the error that follows.
+        Stream.concat(ClusterConfigKeys.warnings(file).stream(), JsonKeys.duplicateWarnings(text).stream())
+                .forEach(warning -> warnings.accept("cluster config " + path + ": " + warning));
+        return validate(path, file);
     }
 
     /** @param path only for messages */
     public static ClusterConfig parse(Path path, String text) {
-        JsonNode root;
+        return validate(path, tree(path, text));
+    }
+
+    private static Json tree(Path path, String text) {
         try {
-            root = JSON.readTree(text);
+            return new Json("", JSON.readTree(text));
         } catch (JacksonException malformed) {
             var at = malformed.getLocation();
             throw new ConfigException("cluster config " + path + (at == null ? "" : ", line " + at.getLineNr() + ", column " + at.getColumnNr())
                     + ": not JSON: " + Json.complaint(malformed)
                     + "; expected an object like {\"shard_groups\": [{\"name\": \"sg0\", \"primary\": \"http://HOST:PORT\"}]}");
         }
+    }
+
+    private static ClusterConfig validate(Path path, Json file) {
         try {
-            return config(new Json("", root));
+            return config(file);
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException("cluster config " + path + ": " + wrong.getMessage());
         }
@@ -80,6 +93,7 @@ public final class ClusterConfigFile {
         for (Json entry : list.elements()) {
             entry.requireObject();
             String name = entry.get("name").text();
+            if (name != null && name.isEmpty()) throw entry.get("name").wrong("must not be empty");
             groups.add(new ClusterConfig.Group(
                     name == null ? "sg" + groups.size() : name,
                     entry.get("primary").required(NodeAddress.EXPECTED).address(),

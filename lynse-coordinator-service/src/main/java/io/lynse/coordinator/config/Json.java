@@ -114,6 +114,6 @@ public record Json(String place, @Nullable JsonNode node) {
     }
 
     private String shown() {
-        return node == null ? "nothing" : node.toString();
+        return node == null || node.isMissingNode() ? "nothing" : node.toString();
     }
 }

@@ -63,6 +63,13 @@ class CoordinatorMainIT {
     }
 
     @Test
+    void withAMisspeltKey() throws IOException {
+        Files.writeString(config, "{\"shard_group\": [{\"primary\": \"http://127.0.0.1:1\"}]}");
+        assertThat(run("--cluster-config", config.toString())).isEqualTo(2);
+        assertThat(lines()).startsWith("lynse: warning: ").contains("'shard_group'", "did you mean 'shard_groups'");
+    }
+
+    @Test
     void withABrokenConfig() throws IOException {
         Files.writeString(config, "{\"shard_groups\": [\n{");
         assertThat(run("--cluster-config", config.toString())).isEqualTo(2);

@@ -8,18 +8,30 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Epoch;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Every key and alias of wire contract 8.1, and what is said when one is wrong. */
 class ClusterConfigFileTest {
 
     private static final Path FILE = Path.of("cluster.json");
+
+    @TempDir
+    private Path folder;
+
+    private final List<String> warnings = new ArrayList<>();
 
     /** The cluster guide's own example. */
     @Test
@@ -112,6 +124,8 @@ class ClusterConfigFileTest {
     static final List<Arguments> WRONG = List.of(
             arguments("{}", "cluster config requires at least one shard group"),
             arguments("{\"shard_groups\": []}", "cluster config requires at least one shard group"),
+            arguments(" ", "expected an object {...}, got nothing"),
+            arguments("{\"shard_groups\": [{\"name\": \"\"}]}", "shard_groups[0].name: must not be empty"),
             arguments("[]", "expected an object {...}, got []"),
             arguments("{\"shard_groups\": {}}", "shard_groups: expected a list [...], got {}"),
             arguments("{\"shard_groups\": [\"http://a:1\"]}", "shard_groups[0]: expected an object {...}, got \"http://a:1\""),
@@ -178,6 +192,66 @@ class ClusterConfigFileTest {
     @Test
     void anEmptyFileIsNoConfig() {
         assertThatThrownBy(() -> parse("")).isInstanceOf(ConfigException.class).hasMessageStartingWith("cluster config cluster.json");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "UTF-16BE,false"})
+    void readsFilesSavedOnWindows(Charset charset, boolean byteOrderMark) throws IOException {
+        String text = "{\r\n\"shard_groups\": [{\"primary\": \"http://a:1\"}],\r\n\"api_key\": \"clé\"}\r\n";
+        assertThat(read((byteOrderMark ? "\uFEFF" : "") + text, charset)).isEqualTo(parse(text));
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void reportsTheLineOfAnInvalidByte() {
+        assertThatThrownBy(() -> read("{\n\"api_key\": \"clé\"}", StandardCharsets.ISO_8859_1))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("cluster.json", "not valid UTF-8", "line 2");
+    }
+
+    @Test
+    void warnsAboutUnknownAndDuplicateKeysAtEveryLevel() throws IOException {
+        read("""
+                {"bucketCount": 8, "replicas": [], "comment": "secret", "metadata": {"ownres": []},
+                 "shards": [{"primary": "http://a:1", "replica": ["http://b:1"], "bucket_count": 8},
+                            {"primary": "http://c:1", "replicas": [],
+                             "replicas": [{"uri": "http://d:1", "stat": "stale"}]}]}
+                """, StandardCharsets.UTF_8);
+        String prefix = "cluster config " + folder.resolve(FILE) + ": ";
+        assertThat(warnings).containsExactly(
+                prefix + "unknown key 'bucketCount' is ignored (did you mean 'bucket_count'?)",
+                prefix + "unknown key 'replicas' is ignored (it belongs in a shard group)",
+                prefix + "unknown key 'comment' is ignored",
+                prefix + "unknown key 'shards[0].replica' is ignored (did you mean 'replicas'?)",
+                prefix + "unknown key 'shards[0].bucket_count' is ignored (it belongs at the top level)",
+                prefix + "unknown key 'shards[1].replicas[0].stat' is ignored (did you mean 'state'?)",
+                prefix + "unknown key 'metadata.ownres' is ignored (did you mean 'owners'?)",
+                prefix + "duplicate key 'replicas' on line 4 overrides the earlier value");
+    }
+
+    @Test
+    void warnsAboutAMisspeltKeyBeforeItReportsTheKeyAsMissing() {
+        assertThatThrownBy(() -> read("{\"shard_groups\": [{\"primry\": \"http://a:1\"}]}", StandardCharsets.UTF_8))
+                .isInstanceOf(ConfigException.class);
+        assertThat(warnings).singleElement().asString().contains("primry", "did you mean 'primary'");
+    }
+
+    @Test
+    void doesNotWarnAboutAnyKeyThatItReads() throws IOException {
+        read("""
+                {"bucket_count": 16, "write_mirror_replicas": true, "min_active_members": 1, "databases": [],
+                 "collections": {}, "state_path": "s", "api_key": "a", "shard_api_key": "b", "coordinator_id": "c",
+                 "coordinator_uri": "http://c:1", "coordinator_lease_secs": 2, "json_limit_mb": 1, "payload_limit_mb": 1,
+                 "metadata_owners": ["http://a:1"], "metadata_owner": null, "metadata": {"owners": []},
+                 "metadata_store": {"owner": null}, "shards": null,
+                 "shard_groups": [{"name": "g", "primary": "http://a:1", "primary_epoch": 5,
+                                   "replicas": [{"uri": "http://b:1", "state": "stale"}, "http://d:1"]}]}
+                """, StandardCharsets.UTF_8);
+        assertThat(warnings).isEmpty();
+    }
+
+    private ClusterConfig read(String text, Charset charset) throws IOException {
+        return ClusterConfigFile.read(Files.writeString(folder.resolve(FILE), text, charset), warnings::add);
     }
 
     private static ClusterConfig withKey(String key) {

@@ -1,10 +1,13 @@
 package io.lynse.http.app;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.lynse.http.text.JsonKeys;
+import io.lynse.http.text.Spelling;
+import io.lynse.http.text.TextFile;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,56 +18,60 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The file behind {@code --config}: JSON if its name ends in {@code .json}, else INI. Keys are the flag names with
- * underscores, at top level or in a {@code server} section; the section wins. Other sections belong to others.
+ * underscores, at top level or in a {@code server} section; the section wins. Other INI sections are ignored.
+ *
+ * @param warnings describe the parts of the file that have no effect
  */
-record ConfigFile(@Nullable Path path, Map<String, String> values) {
+record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> warnings) {
 
-    static final ConfigFile NONE = new ConfigFile(null, Map.of());
+    static final ConfigFile NONE = new ConfigFile(null, Map.of(), List.of());
     private static final String SECTION = "server";
 
     /** @throws SettingsException naming the file and what is wrong with it */
     static ConfigFile read(Path path) {
         String text;
         try {
-            text = Files.readString(path);
-        } catch (NoSuchFileException absent) {
-            throw new SettingsException("config file " + path + " does not exist");
-        } catch (IOException unreadable) {
-            throw new SettingsException("config file " + path + " cannot be read: " + unreadable);
+            text = TextFile.read(path);
+        } catch (TextFile.UnreadableException e) {
+            throw new SettingsException("config file " + e.getMessage());
         }
-        return new ConfigFile(path, path.getFileName().toString().endsWith(".json") ? json(path, text) : ini(path, text));
+        return path.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? json(path, text) : ini(path, text);
     }
 
-    private static Map<String, String> json(Path path, String text) {
+    private static ConfigFile json(Path path, String text) {
         JsonNode root;
         try {
             root = JsonMapper.shared().readTree(text);
         } catch (JacksonException malformed) {
-            throw new SettingsException("config file " + path + " is not JSON: " + malformed.getOriginalMessage());
+            var at = malformed.getLocation();
+            throw new SettingsException("config file " + path + " is not JSON: " + malformed.getOriginalMessage()
+                    + (at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")"));
         }
         if (!(root instanceof ObjectNode top)) throw new SettingsException("config file " + path + " must hold a JSON object");
         var values = new LinkedHashMap<String, String>();
         put(path, top, values);
         if (top.get(SECTION) instanceof ObjectNode section) put(path, section, values);
-        return values;
+        return new ConfigFile(path, values, JsonKeys.duplicateWarnings(text));
     }
 
     private static void put(Path path, ObjectNode from, Map<String, String> into) {
         from.forEachEntry((key, value) -> {
-            if (value.isArray()) {
+            if (value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode)) {
                 into.put(key, value.valueStream().map(JsonNode::asString).collect(Collectors.joining(",")));
             } else if (value.isValueNode()) {
                 if (!value.isNull()) into.put(key, value.asString());
             } else if (!key.equals(SECTION)) {
-                throw new SettingsException("config file " + path + ": key '" + key + "' must be a text, a number, a boolean or a list");
+                throw new SettingsException("config file " + path + ": key '" + key + "' must be a text, a number, a boolean or a list"
+                        + (value.isObject() ? Spelling.suggestion(key, List.of(SECTION)) : " of these"));
             }
         });
     }
 
-    private static Map<String, String> ini(Path path, String text) {
+    private static ConfigFile ini(Path path, String text) {
         var top = new LinkedHashMap<String, String>();
         var section = new LinkedHashMap<String, String>();
         Map<String, String> current = top;
+        var warnings = new ArrayList<String>();
         int number = 0;
         for (String raw : text.lines().toList()) {
             number++;
@@ -72,14 +79,34 @@ record ConfigFile(@Nullable Path path, Map<String, String> values) {
             if (line.isEmpty() || line.startsWith("#") || line.startsWith(";")) continue;
             if (line.startsWith("[")) {
                 if (!line.endsWith("]")) throw new SettingsException("config file " + path + ", line " + number + ": expected [section]");
-                current = line.equals("[" + SECTION + "]") ? section : new LinkedHashMap<>();
+                String name = line.substring(1, line.length() - 1);
+                current = name.equals(SECTION) ? section : new LinkedHashMap<>();
+                if (!name.equals(SECTION)) {
+                    warnings.add("unknown section " + line + " on line " + number + " is ignored"
+                            + Spelling.suggestion(name, List.of(SECTION)));
+                }
                 continue;
             }
             int equals = line.indexOf('=');
-            if (equals < 1) throw new SettingsException("config file " + path + ", line " + number + ": expected key = value");
-            current.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
+            if (equals < 1) {
+                throw new SettingsException("config file " + path + ", line " + number + ": expected key = value"
+                        + (line.startsWith("{") ? " (the name of a JSON file must end in .json)" : ""));
+            }
+            String key = line.substring(0, equals).strip();
+            String value = line.substring(equals + 1).strip();
+            if (current.put(key, value) != null) warnings.add(JsonKeys.duplicateWarning(key, number));
+            String extra = probablyUnintended(value);
+            if (extra != null) warnings.add("the value of '" + key + "' on line " + number + " includes " + extra);
         }
         top.putAll(section);
-        return top;
+        return new ConfigFile(path, top, warnings);
+    }
+
+    /** INI values are literal, because an API key can contain any character. Some characters still merit a warning. */
+    private static @Nullable String probablyUnintended(String value) {
+        if (value.matches("([\"']).*\\1")) return "its quotes; INI values are not quoted";
+        if (value.matches(".*\\s[#;].*")) return "the text after # or ;. Put a comment on its own line";
+        if (value.contains("\u00a0")) return "a non-breaking space";
+        return null;
     }
 }

@@ -5,6 +5,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.lynse.http.text.TextFile;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import javax.net.ssl.SSLContext;
@@ -13,6 +14,7 @@ import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.pem.PemContent;
 
 /**
  * The certificate that this process shows at its ports, and whose certificates it believes at those of other nodes. The files are read once: a
@@ -38,11 +40,11 @@ public final class Tls {
     public static Tls of(TlsSettings files) {
         if (files.certificate() == null && files.authority() == null) return NONE;
         var pem = new PemSslBundleProperties();
-        pem.getKeystore().setCertificate(location(files.certificate()));
-        pem.getKeystore().setPrivateKey(location(files.privateKey()));
-        pem.getKeystore().setVerifyKeys(files.certificate() != null);
-        pem.getTruststore().setCertificate(location(files.authority()));
         try {
+            pem.getKeystore().setCertificate(pemText(files.certificate()));
+            pem.getKeystore().setPrivateKey(pemText(files.privateKey()));
+            pem.getKeystore().setVerifyKeys(files.certificate() != null);
+            pem.getTruststore().setCertificate(pemText(files.authority()));
             SslBundle bundle = PropertiesSslBundle.get(pem);
             bundle.createSslContext(); // reads what is read later otherwise
             return new Tls(bundle, files.certificate() != null);
@@ -54,8 +56,19 @@ public final class Tls {
         }
     }
 
-    private static @Nullable String location(@Nullable Path file) {
-        return file == null ? null : file.toUri().toString();
+    private static @Nullable String pemText(@Nullable Path file) {
+        if (file == null) return null;
+        String text;
+        try {
+            text = TextFile.readLeniently(file);
+        } catch (TextFile.UnreadableException e) {
+            throw new IllegalArgumentException(e.getMessage());
+        }
+        // Spring treats any other text as a location, and would print it (possibly a private key) in its error.
+        if (!PemContent.isPresentInText(text)) {
+            throw new IllegalArgumentException(file + " is not in PEM format: it has no BEGIN and END lines");
+        }
+        return text;
     }
 
     /** Whether this process shows a certificate. Then all nodes of its cluster do. */
