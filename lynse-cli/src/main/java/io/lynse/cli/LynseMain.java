@@ -4,6 +4,7 @@ import io.lynse.cli.client.HttpFailure;
 import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.dataset.DataFolderException;
 import io.lynse.cli.demo.DemoCommand;
+import io.lynse.model.ProductVersion;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -28,12 +29,18 @@ public final class LynseMain implements Runnable {
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
+    @Option(names = {"-V", "--version"}, versionHelp = true, description = "print the version")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
+    private boolean version;
+
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new LynseMain()).setExecutionExceptionHandler(LynseMain::explain).setUsageHelpWidth(110);
+        var line = new CommandLine(new LynseMain());
+        line.getCommandSpec().version(ProductVersion.line());
+        return line.setExecutionExceptionHandler(LynseMain::explain).setUsageHelpWidth(110);
     }
 
     @Override

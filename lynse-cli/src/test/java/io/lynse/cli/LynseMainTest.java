@@ -2,6 +2,7 @@ package io.lynse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.model.ProductVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,12 @@ class LynseMainTest {
         assertThat(run("--help")).isZero();
         assertThat(out.toString()).contains("serve", "demo", "status", "bench", "LYNSE_JAVA_OPTS");
         assertThat(err.toString()).isEmpty();
+    }
+
+    @Test
+    void printsTheVersion() {
+        assertThat(run("--version")).isZero();
+        assertThat(out.toString().lines()).containsExactly(ProductVersion.line());
     }
 
     @Test

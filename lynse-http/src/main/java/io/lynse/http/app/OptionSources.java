@@ -1,12 +1,15 @@
 package io.lynse.http.app;
 
+import io.lynse.http.text.Spelling;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
@@ -59,14 +62,21 @@ final class OptionSources implements IDefaultValueProvider {
         return arg instanceof OptionSpec option && origins.containsKey(option.longestName()) ? origins.get(option.longestName()) + ": " : "";
     }
 
-    /** Keys of the file that are no option of the command. */
-    List<String> unknownKeys(List<OptionSpec> options) {
-        var known = options.stream().flatMap(option -> keys(option).stream()).toList();
-        return file.values().keySet().stream().filter(key -> !known.contains(key)).toList();
+    /** @throws SettingsException if the file has keys that neither this command nor the other role reads */
+    void checkKeys(List<OptionSpec> options) {
+        var known = new HashSet<>(ServeOptions.OTHER_ROLE_KEYS);
+        options.forEach(option -> known.addAll(keys(option)));
+        String unknown = file.values().keySet().stream()
+                .filter(key -> !known.contains(key))
+                .map(key -> "unknown key '" + key + "'" + Spelling.suggestion(key, known))
+                .collect(Collectors.joining(", "));
+        if (unknown.isEmpty()) return;
+        throw new SettingsException(
+                "config file " + file.path() + ": " + unknown + "; keys are flag names with underscores");
     }
 
-    @Nullable Path path() {
-        return file.path();
+    List<String> warnings() {
+        return file.warnings().stream().map(warning -> "config file " + file.path() + ": " + warning).toList();
     }
 
     private String from(String origin, OptionSpec option, String value) {
@@ -86,6 +96,7 @@ final class OptionSources implements IDefaultValueProvider {
     }
 
     private static List<String> keys(OptionSpec option) {
+        if (option.versionHelp()) return List.of();
         return Arrays.stream(option.names())
                 .filter(name -> name.startsWith("--"))
                 .map(name -> name.substring(2).replace('-', '_'))

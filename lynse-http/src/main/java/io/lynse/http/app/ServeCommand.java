@@ -1,5 +1,6 @@
 package io.lynse.http.app;
 
+import io.lynse.model.ProductVersion;
 import java.security.Security;
 import java.util.List;
 import java.util.Map;
@@ -20,18 +21,20 @@ public final class ServeCommand {
     public static int run(Object command, ServeOptions options, List<String> args, Map<String, String> environment) {
         forgetNamesSoon();
         var line = new CommandLine(command).setHelpFactory(ServeCommand::help);
+        line.getCommandSpec().version(ProductVersion.line());
         OptionSources sources;
         try {
             sources = OptionSources.of(args, environment);
         } catch (SettingsException wrong) {
             return refuse(line, wrong.getMessage());
         }
+        sources.warnings().forEach(warning -> line.getErr().println("lynse: warning: " + warning));
         line.setDefaultValueProvider(sources);
         line.setParameterExceptionHandler((refused, _) -> refuse(line, sources.origin(refused.getArgSpec()) + refused.getMessage()));
         line.setExecutionStrategy(parsed -> {
             if (CommandLine.executeHelpRequest(parsed) instanceof Integer shown) return shown;
             try {
-                checkKeys(sources, line);
+                sources.checkKeys(line.getCommandSpec().options());
                 options.check();
             } catch (SettingsException wrong) {
                 throw new ParameterException(line, wrong.getMessage());
@@ -69,14 +72,6 @@ public final class ServeCommand {
                 };
             }
         };
-    }
-
-    private static void checkKeys(OptionSources sources, CommandLine line) {
-        for (String key : sources.unknownKeys(line.getCommandSpec().options())) {
-            if (!ServeOptions.OTHER_ROLE_KEYS.contains(key)) {
-                throw new SettingsException("config file " + sources.path() + ": unknown key '" + key + "' (keys are flag names with underscores)");
-            }
-        }
     }
 
     private static int refuse(CommandLine line, String message) {

@@ -114,6 +114,15 @@ public final class ServeOptions {
     @Env("LYNSE_LOG_LEVEL")
     private String logLevel = "info";
 
+    @Option(names = "--log-format", paramLabel = "FORMAT", defaultValue = "auto",
+            description = "json, text or auto (text on a terminal, otherwise json); default ${DEFAULT-VALUE}")
+    @Env("LYNSE_LOG_FORMAT")
+    private String logFormat = "auto";
+
+    @Option(names = {"-V", "--version"}, versionHelp = true, description = "print the version")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
+    private boolean version;
+
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this text")
     private boolean help;
 
@@ -157,6 +166,7 @@ public final class ServeOptions {
         if (!Set.of("error", "warn", "info", "debug", "trace").contains(logLevel.toLowerCase(java.util.Locale.ROOT))) {
             throw new SettingsException("--log-level must be error, warn, info, debug or trace: " + logLevel);
         }
+        logFormat();
         atLeast(1, "--keep-alive-secs", keepAliveSecs);
         atLeast(1, "--json-limit-mb", jsonLimitMb);
         atLeast(1, "--payload-limit-mb", payloadLimitMb);
@@ -169,6 +179,10 @@ public final class ServeOptions {
         tls();
     }
 
+    private LogFormat logFormat() {
+        return LogFormat.choose(logFormat, Boolean.getBoolean(LogFormat.TERMINAL_PROPERTY));
+    }
+
     private static void atLeast(long least, String flag, long value) {
         if (value < least) throw new SettingsException(flag + " must be at least " + least + ": " + value);
     }
@@ -179,7 +193,7 @@ public final class ServeOptions {
         properties.put("server.address", host);
         properties.put("server.port", port);
         properties.put("server.tomcat.keep-alive-timeout", keepAliveSecs + "s");
-        properties.put("logging.level.root", logLevel.toLowerCase(java.util.Locale.ROOT));
+        properties.putAll(logFormat().springProperties(logLevel.toLowerCase(java.util.Locale.ROOT)));
         properties.put("lynse.data-dir", dataDir.toString());
         if (apiKey != null && !apiKey.isEmpty()) properties.put("lynse.http.api-key", apiKey);
         if (!acceptedApiKeys.isEmpty()) properties.put("lynse.http.accepted-api-keys", acceptedApiKeys);
@@ -210,6 +224,8 @@ public final class ServeOptions {
     public SpringApplication application(Class<?> main, Map<String, Object> more) {
         var properties = new LinkedHashMap<>(springProperties());
         properties.putAll(more);
-        return HttpApi.application(main, properties);
+        SpringApplication application = HttpApi.application(main, properties);
+        application.addListeners(new ReadyLog());
+        return application;
     }
 }

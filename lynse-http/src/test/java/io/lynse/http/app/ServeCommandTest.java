@@ -3,9 +3,11 @@ package io.lynse.http.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.lynse.model.ProductVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +122,75 @@ class ServeCommandTest {
                 """);
         assertThat(run(List.of("--config=" + file), Map.of()).command().properties)
                 .contains(entry("server.port", 5), entry("lynse.http.audit-log", false), entry("lynse.data-dir", "/x = y"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "UTF-16BE,false"})
+    void readsFilesSavedOnWindows(Charset charset, boolean byteOrderMark) throws IOException {
+        var files = Map.of(
+                "a.ini", "[server]\r\napi_key = clé\r\n",
+                "a.json", "{\r\n\"api_key\": \"clé\"\r\n}\r\n",
+                "B.JSON", "{\"api_key\": \"clé\"}");
+        for (var sample : files.entrySet()) {
+            String text = (byteOrderMark ? "\uFEFF" : "") + sample.getValue();
+            Run run = run(List.of("--config=" + Files.writeString(folder.resolve(sample.getKey()), text, charset)), Map.of());
+            assertThat(run.error()).isEmpty();
+            assertThat(run.command().properties).containsEntry("lynse.http.api-key", "clé");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a.ini  | prot = 1~apikey = k    | 2 | 'prot' (did you mean 'port'?), unknown key 'apikey' (did you mean 'api_key'?)
+            a.json | {"shard-api-key": "k"} | 2 | (did you mean 'shard_api_key'?)
+            a.json | {"sever": {"port": 1}} | 2 | (did you mean 'server'?)
+            a.json | {"version": true}      | 2 | unknown key 'version'
+            a.json | {"host": [{}]}         | 2 | key 'host'
+            a.json | {~"port": 1,~}         | 2 | line 3
+            a.txt  | {"port": 1}            | 2 | must end in .json
+            a.ini  | port = 1~# café        | 2 | not valid UTF-8: invalid byte on line 2
+            a.ini  | [Server]~port = 1      | 0 | unknown section [Server] on line 1 is ignored (did you mean 'server'?)
+            a.ini  | api_key = "k"          | 0 | 'api_key' on line 1 includes its quotes
+            a.ini  | api_key = k # new      | 0 | 'api_key' on line 1 includes the text after #
+            a.ini  | port = 1~port = 2      | 0 | duplicate key 'port' on line 2
+            a.json | {"port": 1,~"port": 2} | 0 | duplicate key 'port' on line 2
+            """)
+    void reportsMistakesInAFile(String name, String lines, int exitCode, String message) throws IOException {
+        Path file = Files.writeString(folder.resolve(name), lines.replace('~', '\n'), StandardCharsets.ISO_8859_1);
+        Run run = run(List.of("--config=" + file), Map.of());
+        assertThat(run.error()).contains(file.toString(), message);
+        assertThat(run.code()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto,false,JSON", "auto,true,TEXT", "json,true,JSON", "TEXT,false,TEXT"})
+    void logsTextOnATerminalUnlessAFormatIsSet(String setting, boolean terminal, LogFormat expected) {
+        assertThat(LogFormat.choose(setting, terminal)).isEqualTo(expected);
+    }
+
+    @Test
+    void theTextLogIncludesLibrariesOnlyBelowInfo() {
+        Map<String, String> text = Map.of("LYNSE_LOG_FORMAT", "text");
+        assertThat(run(List.of(), text).command().properties)
+                .contains(entry("logging.level.root", "warn"), entry("logging.level.io.lynse", "info"));
+        assertThat(run(List.of("--log-level=debug"), text).command().properties)
+                .containsEntry("logging.level.root", "debug");
+        assertThat(run(List.of("--log-format=xml"), text).error()).contains("--log-format must be auto, json or text");
+    }
+
+    @Test
+    void printsTheVersionAndStartsNothing() {
+        var out = new ByteArrayOutputStream();
+        PrintStream before = System.out;
+        System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+        try {
+            Run run = run(List.of("--version"), Map.of());
+            assertThat(run.code()).isZero();
+            assertThat(run.command().properties).isEmpty();
+        } finally {
+            System.setOut(before);
+        }
+        assertThat(out.toString(StandardCharsets.UTF_8).lines()).containsExactly(ProductVersion.line());
     }
 
     @Test

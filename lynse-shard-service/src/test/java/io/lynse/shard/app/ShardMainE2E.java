@@ -46,6 +46,7 @@ class ShardMainE2E {
         Process first = serve("--port", "" + port, "--data-dir=" + directory.resolve("data"));
         awaitReady(first, port);
         assertThat(Files.readString(out(first))).contains("Starting LynseDB server on 127.0.0.1:" + port + " (root: " + directory.resolve("data") + ")\n");
+        assertThat(out(first)).content().as("the log in a file is JSON").contains("\"message\":\"grpc listening\"");
         post(port, "/create_database", "{\"database_name\":\"docs\"}");
         post(port, "/required_collection", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"dim\":1}");
         post(port, "/add", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1]]}");
@@ -74,6 +75,23 @@ class ShardMainE2E {
             Process late = serve("--port", "" + taken.getLocalPort(), "--data-dir", directory.resolve("data").toString());
             assertRefused(late, "port " + taken.getLocalPort() + " (HTTP)");
         }
+    }
+
+    @Test
+    void printsTheVersionFromTheManifest() throws Exception {
+        Process process = serve("--version");
+        assertThat(process.waitFor()).isZero();
+        assertThat(Files.readAllLines(out(process))).anyMatch(line -> line.matches("lynse \\d+\\.\\d+\\.\\d+.*"));
+    }
+
+    @Test
+    void theTextLogHasReadableLinesAndNoFrameworkMessages() throws Exception {
+        int port = FreePort.find();
+        Process process = serve("--port=" + port, "--data-dir=" + directory.resolve("data"), "--log-format=text");
+        awaitReady(process, port);
+        await().atMost(START_TIMEOUT).untilAsserted(() -> assertThat(out(process)).content()
+                .containsPattern("(?m)^[-0-9]+ [:.0-9]+ INFO  server started .*port=\"" + port + "\""));
+        assertThat(out(process)).content().doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
     }
 
     private void assertRefused(Process process, String named) throws Exception {
