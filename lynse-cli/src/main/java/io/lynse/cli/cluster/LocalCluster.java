@@ -26,6 +26,8 @@ public final class LocalCluster implements AutoCloseable {
 
     private static final int TAIL_LINES = 25;
     private static final long STOP_SECONDS_MAX = 10;
+    /** The launcher sizes a node as if it had the machine to itself. These nodes share one. */
+    private static final String MEMORY_OPTIONS = "-Xmx512m -XX:MaxDirectMemorySize=2g";
 
     private final ClusterPlan plan;
     private final Watchdog watchdog;
@@ -90,6 +92,7 @@ public final class LocalCluster implements AutoCloseable {
     // Settings meant for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT ...) must not reach these.
     private static void clean(Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.equals("PORT") || (name.startsWith("LYNSE_") && !name.equals("LYNSE_JAVA_OPTS")));
+        environment.merge("LYNSE_JAVA_OPTS", MEMORY_OPTIONS, (user, defaults) -> defaults + " " + user);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 

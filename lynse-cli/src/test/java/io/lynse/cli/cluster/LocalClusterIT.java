@@ -41,7 +41,7 @@ class LocalClusterIT {
         launcher = folder.resolve("lynse");
         Files.writeString(launcher, """
                 #!/bin/sh
-                echo "LYNSE_PORT=${LYNSE_PORT:-none} arguments: $*"
+                echo "LYNSE_PORT=${LYNSE_PORT:-none} arguments: $* JVM: ${LYNSE_JAVA_OPTS:-}"
                 echo "$$" >> ../pids
                 exec sleep 1000
                 """);
@@ -56,6 +56,7 @@ class LocalClusterIT {
             assertThat(cluster.ended()).isEmpty();
             assertThat(data.resolve("cluster.json")).content().contains("shard_groups");
             assertThat(data.resolve("sg1-replica.log")).content().contains("LYNSE_PORT=none", "serve --host 127.0.0.1", "sg1-replica");
+            assertThat(data.resolve("sg1-replica.log")).content().contains("JVM: -Xmx512m -XX:MaxDirectMemorySize=2g");
         }
         assertThat(nodes).hasSize(5).noneMatch(ProcessHandle::isAlive);
         assertThat(data).doesNotExist();

@@ -1,9 +1,11 @@
 package io.lynse.cli.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +17,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
@@ -29,7 +34,7 @@ class LauncherIT {
     static final String SHARD = "lynse-shard-service";
     static final String COORDINATOR = "lynse-coordinator-service";
     static final String CLI = "lynse-cli";
-    static final List<String> TOOLS = List.of("readlink", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
+    static final List<String> TOOLS = List.of("awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
 
     @TempDir
     Path folder;
@@ -40,15 +45,19 @@ class LauncherIT {
 
     @BeforeEach
     void makeProject() throws IOException {
+        folder = folder.toRealPath();
         home = folder.resolve("a project");
         jdk = folder.resolve("jdk-25");
         path = Files.createDirectories(folder.resolve("path"));
         for (String tool : TOOLS) script(path.resolve(tool), "exec " + which(tool) + " \"$@\"");
+        // Like readlink on macOS before 12.3, this one has no -f option.
+        script(path.resolve("readlink"), "[ $# = 1 ] && exec " + which("readlink") + " \"$1\"");
+        script(path.resolve("uname"), "echo Linux");
         script(jdk.resolve("bin/java"), "for word in \"$@\"; do echo \"$word\"; done; echo \"pid $$\"");
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"25.0.3\"\n");
         Files.createDirectories(home.resolve("bin"));
         // The folders of this very machine must not count.
-        String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library)/", folder + "/none/");
+        String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library|proc|sys)/", folder + "/none/");
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
         for (String module : List.of(SHARD, COORDINATOR, CLI)) {
@@ -93,6 +102,90 @@ class LauncherIT {
         assertThat(ran.out.subList(jar + 2, ran.out.size() - 1)).isEqualTo(given);
         assertThat(ran.out.subList(0, jar)).contains("-Xmx512m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
         assertThat(ran.out.contains("jdk.incubator.vector")).isEqualTo(module.equals(SHARD));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "UTF-16BE,false"})
+    void findsTheRoleInFilesSavedOnWindows(Charset charset, boolean byteOrderMark) throws Exception {
+        String start = byteOrderMark ? "\uFEFF" : "";
+        Files.writeString(folder.resolve("a.ini"), start + "role = coordinator\r\n# Zürich\r\n", charset);
+        Files.writeString(folder.resolve("a.json"), start + "{\r\n\"role\":\r\n\"coordinator\"\r\n}", charset);
+        assertThat(serve("--config", "a.ini")).contains(jar(COORDINATOR).toString());
+        assertThat(serve("--config", "a.json")).contains(jar(COORDINATOR).toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a.ini  | [other]~role = coordinator                                      | false
+            a.ini  | role = coordinator~[server]~role = single                       | false
+            a.ini  | role=coordinator~[other]~role = single                          | true
+            a.ini  | api_key = my role = coordinator                                 | false
+            a.json | {"server": {"role": "single"}, "role": "coordinator"}           | false
+            a.json | {"server": {"api_key": "}", "role": "coordinator"}, "role": ""} | true
+            a.JSON | {"role": "coordinator", "server": {"port": 1}}                  | true
+            a.json | {"api_key": "a, role: coordinator"}                             | false
+            """)
+    void readsTheRoleAsTheServiceDoes(String name, String lines, boolean coordinator) throws Exception {
+        Files.writeString(folder.resolve(name), lines.replace('~', '\n'));
+        assertThat(serve("--config", name)).contains(jar(coordinator ? COORDINATOR : SHARD).toString());
+    }
+
+    @ParameterizedTest(name = "{0} MB")
+    @CsvSource({"1024,512,2048", "2048,512,2048", "8192,2048,2048", "24576,6144,3072", "524288,30720,65536"})
+    void sizesMemoryFromTheMachine(long machineMb, int heapMb, int directMb) throws Exception {
+        machineWith(machineMb);
+        assertThat(serve()).contains("-Xmx" + heapMb + "m", "-XX:MaxDirectMemorySize=" + directMb + "m");
+    }
+
+    @ParameterizedTest(name = "{0}, {1} = {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            0::/               | memory.max                     | 4294967296          | 1024
+            0::/a/b            | a/b/memory.max                 | 4294967296          | 1024
+            0::/a/b            | a/memory.max                   | 4294967296          | 1024
+            0::/a/b            | other/memory.max               | 4294967296          | 6144
+            0::/a              | a/memory.max                   | max                 | 6144
+            0::/a              | a/memory.max                   | 68719476736         | 6144
+            4:memory:/a        | memory/a/memory.limit_in_bytes | 4294967296          | 1024
+            4:cpu,memory:/host | memory/memory.limit_in_bytes   | 4294967296          | 1024
+            4:memory:/         | memory/memory.limit_in_bytes   | 9223372036854771712 | 6144
+            """)
+    void respectsTheCgroupLimit(String cgroup, String limitFile, String limit, int heapMb) throws Exception {
+        machineWith(24_576);
+        systemFile("self/cgroup", "9:pids:/\n" + cgroup);
+        systemFile("fs/cgroup/" + limitFile, limit);
+        assertThat(serve()).contains("-Xmx" + heapMb + "m");
+    }
+
+    @Test
+    void theDemoAndTheBenchmarkKeepTheMinimumHeap() throws Exception {
+        machineWith(24_576);
+        for (String command : List.of("demo", "bench")) {
+            assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of(command)).out).contains("-Xmx512m");
+        }
+    }
+
+    @Test
+    void setsNoHeapSizeIfTheUserSetsAPercentage() throws Exception {
+        Ran ran = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-XX:MaxRAMPercentage=40"), List.of("serve"));
+        assertThat(ran.out).contains("-XX:MaxRAMPercentage=40").noneMatch(word -> word.startsWith("-Xmx"));
+    }
+
+    @Test
+    void onMacOsUsesSysctlAndNoLinuxFlag() throws Exception {
+        assertThat(serve()).contains("-XX:+UseTransparentHugePages");
+        script(path.resolve("uname"), "echo Darwin");
+        script(path.resolve("sysctl"), "[ \"$*\" = '-n hw.memsize' ] && echo 17179869184");
+        assertThat(serve()).contains("-Xmx4096m").doesNotContain("-XX:+UseTransparentHugePages");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX) // the options of script(1) differ on macOS
+    void reportsATerminalOnlyIfStandardOutputIsOne() throws Exception {
+        assertThat(serve()).doesNotContain("-Dlynse.terminal=true");
+        Path tool = Path.of("/usr/bin/script");
+        assumeTrue(Files.isExecutable(tool), "script(1) is needed to open a pseudo-terminal");
+        String command = "'" + home.resolve("bin/lynse") + "' serve </dev/null";
+        assertThat(run(tool, Map.of(), List.of("-qc", command, "/dev/null")).out).contains("-Dlynse.terminal=true");
     }
 
     @Test
@@ -160,6 +253,9 @@ class LauncherIT {
         Path link = Files.createSymbolicLink(folder.resolve("lynse"), home.resolve("bin/lynse"));
         Ran ran = run(link, Map.of(), List.of("serve"));
         assertThat(ran.out).as(ran.err).contains(jar(SHARD).toString());
+
+        Path relative = Files.createSymbolicLink(path.resolve("lynse"), Path.of("../lynse"));
+        assertThat(run(relative, Map.of(), List.of("serve")).out).contains(jar(SHARD).toString());
     }
 
     @Test
@@ -225,6 +321,24 @@ class LauncherIT {
         Ran failed = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(failed.code).isEqualTo(1);
         assertThat(failed.err).contains("compile error", "the build failed");
+    }
+
+    /** Returns the JVM's arguments. */
+    private List<String> serve(String... flags) throws IOException, InterruptedException {
+        Ran ran = run(home.resolve("bin/lynse"), Map.of(), Stream.concat(Stream.of("serve"), Stream.of(flags)).toList());
+        assertThat(ran.err).isEmpty();
+        return ran.out;
+    }
+
+    private void machineWith(long memoryMb) throws IOException {
+        systemFile("meminfo", "MemTotal:       " + memoryMb * 1024 + " kB\nMemFree:        1 kB");
+    }
+
+    /** Writes a file that the launcher under test reads in place of one in /proc or /sys. */
+    private void systemFile(String name, String text) throws IOException {
+        Path file = folder.resolve("none").resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text + "\n");
     }
 
     record Ran(int code, long pid, List<String> out, String err) {}

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.tests.Api;
 import io.lynse.tests.processes.FreePorts;
+import io.lynse.tests.processes.LynseProcess;
 import io.lynse.tests.processes.Node;
 import io.lynse.tests.processes.Repository;
 import java.io.IOException;
@@ -21,8 +22,8 @@ import tools.jackson.databind.JsonNode;
 final class ServerCluster implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-    /** Tests start their nodes with fewer options than a server has; none here. */
-    private static final Map<String, String> AS_A_SERVER = Map.of("LYNSE_JAVA_OPTS", "");
+    /** Tests start their nodes with fewer options than a server has. Here only the memory sizes are set. */
+    private static final Map<String, String> AS_A_SERVER = Map.of("LYNSE_JAVA_OPTS", LynseProcess.FIXED_MEMORY);
 
     private final Path folder;
     private final List<List<Node>> groups = new ArrayList<>();

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The largest bodies of the wire contract through a coordinator and two groups, every process with the heap of 512 MB that {@code bin/lynse}
- * gives it. Each is done completely or refused with nothing written, and afterwards nobody holds anything or has run out of memory.
+ * The largest bodies of the wire contract through a coordinator and two groups, every process with a heap of 512 MB
+ * ({@link LynseProcess#FIXED_MEMORY}). Each is done completely or refused with nothing written, and afterwards nobody holds anything or has run out of memory.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

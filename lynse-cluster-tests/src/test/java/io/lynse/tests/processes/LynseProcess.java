@@ -27,12 +27,16 @@ public final class LynseProcess implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(120);
     private static final int TAIL_LINES = 40;
 
+    /** The launcher sizes memory from the machine. Tests set fixed sizes, so that they behave alike on every machine. */
+    public static final String FIXED_MEMORY = "-Xmx512m -XX:MaxDirectMemorySize=2g";
+
     /**
      * A start costs a third of what it costs with the compiler and collector of a server, and nothing is compiled in advance for clients that never
      * come; the demos and the containers have all that. Code has the room that it has there: with the little that the JVM gives the first compiler alone, the heap
      * is collected whenever a part of that is full.
      */
-    public static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dlynse.warm-up=false";
+    public static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dlynse.warm-up=false "
+            + FIXED_MEMORY;
 
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
