@@ -93,7 +93,7 @@ public final class ClusterConfigFile {
         for (Json entry : list.elements()) {
             entry.requireObject();
             String name = entry.get("name").text();
-            if (name != null && name.isEmpty()) throw entry.get("name").wrong("must not be empty");
+            if (name != null && name.isBlank()) throw entry.get("name").wrong("must not be empty");
             groups.add(new ClusterConfig.Group(
                     name == null ? "sg" + groups.size() : name,
                     entry.get("primary").required(NodeAddress.EXPECTED).address(),
