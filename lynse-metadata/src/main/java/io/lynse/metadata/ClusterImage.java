@@ -67,7 +67,7 @@ public record ClusterImage(
     public ClusterImage recovered() {
         var distrusted = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         groups.forEach((id, group) -> distrusted.put(id, new ShardGroupImage(id, group.primary(), group.epoch(), group.version() + RECOVERY_GAP,
-                group.replicas().stream().map(replica -> new ReplicaImage(replica.member(), ReplicaState.STALE)).toList())));
+                group.replicas().stream().map(replica -> new ReplicaImage(replica.member(), ReplicaState.STALE)).toList(), group.floor())));
         // Where no coordinator ever took the lease, none needs it.
         var nobody = lease.epoch().equals(LeaseEpoch.NONE) ? LeaseImage.NONE : new LeaseImage(new LeaseEpoch(lease.epoch().value() + RECOVERY_GAP), null, 0);
         return new ClusterImage(
@@ -136,9 +136,10 @@ public record ClusterImage(
             }
             case MetadataRecord.NodeBound(ShardGroupId group, String uri, NodeId node) ->
                 with(group, old -> old.bound(uri, node));
-            case MetadataRecord.PrimaryPromoted(ShardGroupId group, MemberImage primary, var epoch, var others) ->
-                with(group, old -> old.promoted(primary, epoch, others));
-            case MetadataRecord.ReplicaMarked(ShardGroupId group, MemberImage member, var state) -> with(group, old -> old.marked(member, state));
+            case MetadataRecord.PrimaryPromoted(ShardGroupId group, MemberImage primary, var epoch, var others, var floor) ->
+                with(group, old -> old.promoted(primary, epoch, others, floor));
+            case MetadataRecord.ReplicaMarked(ShardGroupId group, MemberImage member, var state, var floor) ->
+                with(group, old -> old.marked(member, state, floor));
             case MetadataRecord.LeaseChanged(LeaseImage next) -> with(next, coordinators);
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) -> {
                 var more = new LinkedHashMap<>(coordinators);

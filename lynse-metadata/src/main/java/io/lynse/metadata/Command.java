@@ -5,6 +5,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Epoch;
 import io.lynse.model.IndexMode;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import java.util.List;
@@ -72,8 +73,14 @@ public sealed interface Command {
      *
      * @param expected the epoch that the proposer decided on; another one refuses
      * @param seen     the highest epoch the candidate has seen, which the new one must exceed
+     * @param committed the candidate's committed LSN, which raises the group's floor
      */
-    record Promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) implements Command {}
+    record Promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, Lsn committed) implements Command {
+        /** Creates a promotion that leaves the floor unchanged. */
+        public Promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) {
+            this(group, candidate, expected, seen, Lsn.NONE);
+        }
+    }
 
     /**
      * A planned {@link Promote}: the old primary has handed over, has every acknowledged write, and stays active.
@@ -91,8 +98,18 @@ public sealed interface Command {
      */
     record MarkActive(ShardGroupId group, MemberImage member, Epoch epoch, long version) implements Command {}
 
-    /** The primary of {@code epoch} asks to stop waiting for a member; as {@link MarkActive}. Raises the version even if the member is not active. */
-    record MarkStale(ShardGroupId group, MemberImage member, Epoch epoch, long version) implements Command {}
+    /**
+     * The primary of {@code epoch} asks to stop waiting for a member; as {@link MarkActive}. Raises the version even if
+     * the member is not active.
+     *
+     * @param committed the primary's committed LSN, which raises the group's floor
+     */
+    record MarkStale(ShardGroupId group, MemberImage member, Epoch epoch, long version, Lsn committed) implements Command {
+        /** Creates a command that leaves the floor unchanged. */
+        public MarkStale(ShardGroupId group, MemberImage member, Epoch epoch, long version) {
+            this(group, member, epoch, version, Lsn.NONE);
+        }
+    }
 
     /** Takes the lease from whoever was last seen to hold it, by both what was seen: the epoch alone would take a renewed one. */
     record AcquireLease(LeaseImage.Holder holder, LeaseEpoch seen, long renewalsSeen) implements Command {}

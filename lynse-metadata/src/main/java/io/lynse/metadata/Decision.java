@@ -5,6 +5,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 import java.util.List;
 import java.util.TreeSet;
@@ -80,14 +81,16 @@ public sealed interface Decision {
             case Command.MoveMember move -> Moves.decide(image, move);
             case Command.SetMinActiveMembers(int least) -> MinActiveMembers.decide(image, least);
             case Command.BindNode bind -> bind(image, bind);
-            case Command.Promote(var group, var candidate, var expected, var seen) ->
-                Promotions.decide(image, group, candidate, expected, seen, Promotions.Kind.FAILOVER);
+            case Command.Promote(var group, var candidate, var expected, var seen, var committed) ->
+                Promotions.decide(image, group, candidate, expected, seen, committed, Promotions.Kind.FAILOVER);
             case Command.SwitchOver(var group, var candidate, var expected, var seen) ->
-                Promotions.decide(image, group, candidate, expected, seen, Promotions.Kind.PLANNED);
+                Promotions.decide(image, group, candidate, expected, seen, Lsn.NONE, Promotions.Kind.PLANNED);
             case Command.ForcePromote(var group, var candidate, var expected, var seen) ->
-                Promotions.decide(image, group, candidate, expected, seen, Promotions.Kind.FORCED);
-            case Command.MarkActive(var group, var member, var epoch, long version) -> mark(image, group, member, epoch, version, ReplicaState.ACTIVE);
-            case Command.MarkStale(var group, var member, var epoch, long version) -> mark(image, group, member, epoch, version, ReplicaState.STALE);
+                Promotions.decide(image, group, candidate, expected, seen, Lsn.NONE, Promotions.Kind.FORCED);
+            case Command.MarkActive(var group, var member, var epoch, long version) ->
+                mark(image, group, member, epoch, version, ReplicaState.ACTIVE, Lsn.NONE);
+            case Command.MarkStale(var group, var member, var epoch, long version, var committed) ->
+                mark(image, group, member, epoch, version, ReplicaState.STALE, committed);
             case Command.AcquireLease(var holder, var seen, long renewals) -> acquire(image.lease(), holder, seen, renewals);
             case Command.RenewLease(var holder, var epoch) -> whileHeld(image.lease(), holder, epoch, image.lease().renewed());
             case Command.ReleaseLease(var holder, var epoch) -> whileHeld(image.lease(), holder, epoch, image.lease().released());
@@ -184,7 +187,8 @@ public sealed interface Decision {
         return refused(new LynseError.NotFound("member", bind.uri()));
     }
 
-    private static Decision mark(ClusterImage image, ShardGroupId id, MemberImage member, Epoch epoch, long version, ReplicaState state) {
+    private static Decision mark(
+            ClusterImage image, ShardGroupId id, MemberImage member, Epoch epoch, long version, ReplicaState state, Lsn committed) {
         ShardGroupImage group = image.groups().get(id);
         if (group == null) return refused(new LynseError.NotFound("shard group", id.value()));
         if (!group.epoch().equals(epoch)) return refused(new LynseError.StaleEpoch(epoch, group.epoch()));
@@ -196,7 +200,7 @@ public sealed interface Decision {
         if (state == ReplicaState.ACTIVE && (!known || !member.bound())) {
             return refused(new LynseError.Conflict(member + " is no replica of shard group " + id));
         }
-        return accepted(new MetadataRecord.ReplicaMarked(id, member, state));
+        return accepted(new MetadataRecord.ReplicaMarked(id, member, state, group.floorAfter(committed)));
     }
 
     private static Decision acquire(LeaseImage lease, LeaseImage.Holder holder, LeaseEpoch seen, long renewals) {

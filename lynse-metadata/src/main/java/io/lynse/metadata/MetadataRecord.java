@@ -3,6 +3,7 @@ package io.lynse.metadata;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Epoch;
 import io.lynse.model.IndexMode;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import java.util.List;
@@ -43,15 +44,23 @@ public sealed interface MetadataRecord {
 
     record NodeBound(ShardGroupId group, String uri, NodeId node) implements MetadataRecord {}
 
-    /** @param others what the other members are from now on, the old primary among them */
-    record PrimaryPromoted(ShardGroupId group, MemberImage primary, Epoch epoch, List<ReplicaImage> others) implements MetadataRecord {
+    /**
+     * @param others what the other members are from now on, the old primary among them
+     * @param floor  the group's new {@link ShardGroupImage#floor}
+     */
+    record PrimaryPromoted(ShardGroupId group, MemberImage primary, Epoch epoch, List<ReplicaImage> others, Lsn floor)
+            implements MetadataRecord {
         public PrimaryPromoted {
             others = List.copyOf(others);
         }
     }
 
-    /** Raises the group's version, whether or not the state is another one. */
-    record ReplicaMarked(ShardGroupId group, MemberImage member, ReplicaState state) implements MetadataRecord {}
+    /**
+     * Raises the group's version, whether or not the state is another one.
+     *
+     * @param floor the group's new {@link ShardGroupImage#floor}
+     */
+    record ReplicaMarked(ShardGroupId group, MemberImage member, ReplicaState state, Lsn floor) implements MetadataRecord {}
 
     record LeaseChanged(LeaseImage lease) implements MetadataRecord {}
 

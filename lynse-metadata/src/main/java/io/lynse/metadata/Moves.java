@@ -41,7 +41,7 @@ final class Moves {
         if (group.activeMembers().size() > 1) {
             return conflict(group.primary() + " is the primary of shard group " + group.id() + ", and another active member can lead: move it when that one does");
         }
-        return Decision.accepted(new MetadataRecord.PrimaryPromoted(group.id(), moved, Promotions.next(group, seen), group.replicas()));
+        return Decision.accepted(new MetadataRecord.PrimaryPromoted(group.id(), moved, Promotions.next(group, seen), group.replicas(), group.floor()));
     }
 
     private static Decision conflict(String reason) {

@@ -2,6 +2,7 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +24,10 @@ final class Promotions {
     /**
      * @param expected the epoch that the proposer decided on
      * @param seen     the highest epoch the candidate has seen, which the new one exceeds
+     * @param committed an LSN known to be committed
      */
-    static Decision decide(ClusterImage image, ShardGroupId id, MemberImage candidate, Epoch expected, Epoch seen, Kind kind) {
+    static Decision decide(
+            ClusterImage image, ShardGroupId id, MemberImage candidate, Epoch expected, Epoch seen, Lsn committed, Kind kind) {
         ShardGroupImage group = image.groups().get(id);
         if (group == null) return Decision.refused(new LynseError.NotFound("shard group", id.value()));
         if (!group.epoch().equals(expected)) return Decision.refused(new LynseError.StaleEpoch(expected, group.epoch()));
@@ -33,7 +36,10 @@ final class Promotions {
             return Decision.refused(new LynseError.Conflict(
                     candidate + " is no " + (kind == Kind.FORCED ? "" : "active ") + "member of shard group " + id));
         }
-        return Decision.accepted(new MetadataRecord.PrimaryPromoted(id, candidate, next(group, seen), others(group, candidate, kind)));
+        // A forced promotion may discard committed entries, so the old floor no longer holds.
+        Lsn floor = kind == Kind.FORCED ? Lsn.NONE : group.floorAfter(committed);
+        return Decision.accepted(
+                new MetadataRecord.PrimaryPromoted(id, candidate, next(group, seen), others(group, candidate, kind), floor));
     }
 
     /** The epoch of the next primary. @param seen the highest that it has seen */

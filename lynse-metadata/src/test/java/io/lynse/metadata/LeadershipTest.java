@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import java.util.List;
@@ -101,11 +102,11 @@ class LeadershipTest {
     }
 
     private static Decision marked(MemberImage member, ReplicaState state) {
-        return accepted(new MetadataRecord.ReplicaMarked(SG0, member, state));
+        return accepted(new MetadataRecord.ReplicaMarked(SG0, member, state, Lsn.NONE));
     }
 
     private static Decision promoted(MemberImage primary, long epoch, ReplicaImage... others) {
-        return accepted(new MetadataRecord.PrimaryPromoted(SG0, primary, new Epoch(epoch), List.of(others)));
+        return accepted(new MetadataRecord.PrimaryPromoted(SG0, primary, new Epoch(epoch), List.of(others), Lsn.NONE));
     }
 
     private static ReplicaImage stale(MemberImage member) {

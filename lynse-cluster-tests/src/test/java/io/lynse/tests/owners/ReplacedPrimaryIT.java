@@ -40,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /** A group with a replica whose primary cannot go on, and one group beside it that also keeps the metadata. */
 @SuppressWarnings("NullAway.Init") // each test starts the coordinator when its nodes are as it needs them
@@ -124,6 +125,38 @@ class ReplacedPrimaryIT {
         assertThat(count("docs")).isEqualTo(2 * ROWS);
         assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/nodes").valueStream().map(node -> node.path("state").asString()))
                 .containsExactlyInAnyOrder("healthy", "other_cluster");
+    }
+
+    /** The backup is from an earlier epoch, as a copy of a stopped node's directory usually is. */
+    @Test
+    void aPrimaryRestoredFromABackupWaitsForItsReplicaAndLosesNothing() throws Exception {
+        startCoordinator();
+        create("docs");
+        upsert("docs", 0);
+        awaitReplica(1);
+        coordinator.close(); // or the primary would hand over
+        nodes.stop(0);
+        Path backup = folder.resolve("backup");
+        FileSystemUtils.copyRecursively(nodes.directory(0), backup);
+        nodes.start(0);
+        startCoordinator();
+        upsert("docs", 1000);
+        awaitReplica(1);
+
+        coordinator.close();
+        nodes.stop(0);
+        nodes.stop(1);
+        nodes.wipe(0);
+        FileSystemUtils.copyRecursively(backup, nodes.directory(0));
+        nodes.start(0);
+        startCoordinator();
+
+        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/reason").asString())
+                .contains("was restarted", "force-promote"));
+        nodes.start(1);
+        upsert("docs", 2000);
+        assertThat(count("docs")).isEqualTo(3 * ROWS);
+        awaitReplica(0);
     }
 
     private static void joinAnotherCluster(String uri) {

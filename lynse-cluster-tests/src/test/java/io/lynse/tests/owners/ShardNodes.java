@@ -98,7 +98,7 @@ final class ShardNodes implements AutoCloseable {
         return directory(node).resolve("metadata");
     }
 
-    private Path directory(int node) {
+    Path directory(int node) {
         return folder.resolve("node" + node);
     }
 

@@ -88,7 +88,9 @@ final class RealGroup implements AutoCloseable {
         return new GroupView.Member(member.uri(), member.nodeId());
     }
 
+    /** Probes the node, as a coordinator does, and then promotes it. */
     void promote(RealNode node) {
+        if (node.isUp()) node.see(view());
         metadata.decide(new Command.Promote(ID, node.identity(), image().epoch(), image().epoch()));
     }
 

@@ -19,6 +19,7 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Epoch;
 import io.lynse.model.Ids;
+import io.lynse.model.Lsn;
 import io.lynse.shard.replication.WriteId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,21 +50,21 @@ final class ClusterBugs {
             for (MemberImage member : group.members()) {
                 Sighting.Met answer = met.get(member.uri());
                 if (answer == null || !member.is(answer.node())) continue;
-                return new GroupWatch.Action.Lead(new FailoverDecision.Promote(group.id(), member, group.epoch(), answer.report().seen(), false, PromotionCause.SILENT));
+                return new GroupWatch.Action.Lead(new FailoverDecision.Promote(group.id(), member, group.epoch(), answer.report().seen(), false, PromotionCause.SILENT, Lsn.NONE));
             }
             return right;
         }
 
         @Override
         Decision decide(ClusterImage image, Command command) {
-            if (!(command instanceof Command.Led(_, Command.Promote(var id, var candidate, Epoch expected, Epoch seen)))) return super.decide(image, command);
+            if (!(command instanceof Command.Led(_, Command.Promote(var id, var candidate, Epoch expected, Epoch seen, _)))) return super.decide(image, command);
             ShardGroupImage group = image.group(id);
             if (!group.epoch().equals(expected)) return super.decide(image, command);
             var others = new ArrayList<ReplicaImage>();
             for (ReplicaImage replica : group.replicas()) if (!replica.member().equals(candidate)) others.add(replica);
             if (!group.primary().equals(candidate)) others.add(new ReplicaImage(group.primary(), ReplicaState.STALE));
             Epoch next = (seen.compareTo(expected) > 0 ? seen : expected).next();
-            return new Decision.Accepted(List.of(new MetadataRecord.PrimaryPromoted(id, candidate, next, others)));
+            return new Decision.Accepted(List.of(new MetadataRecord.PrimaryPromoted(id, candidate, next, others, group.floor())));
         }
     }
 
@@ -83,7 +84,7 @@ final class ClusterBugs {
             if (!(command instanceof Command.Led(_, Command.BindNode(var id, String uri, var node))) || !(decision instanceof Decision.Accepted(var records))) return decision;
             boolean active = image.group(id).replicas().stream().anyMatch(replica -> replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE);
             if (!active || records.isEmpty()) return decision;
-            return new Decision.Accepted(List.of(records.getFirst(), new MetadataRecord.ReplicaMarked(id, new MemberImage(uri, node), ReplicaState.ACTIVE)));
+            return new Decision.Accepted(List.of(records.getFirst(), new MetadataRecord.ReplicaMarked(id, new MemberImage(uri, node), ReplicaState.ACTIVE, Lsn.NONE)));
         }
     }
 
@@ -93,7 +94,8 @@ final class ClusterBugs {
         Decision decide(ClusterImage image, Command command) {
             return super.decide(image, switch (command) {
                 case Command.MarkActive(var group, var member, var epoch, _) -> new Command.MarkActive(group, member, epoch, image.group(group).version());
-                case Command.MarkStale(var group, var member, var epoch, _) -> new Command.MarkStale(group, member, epoch, image.group(group).version());
+                case Command.MarkStale(var group, var member, var epoch, _, var committed) ->
+                    new Command.MarkStale(group, member, epoch, image.group(group).version(), committed);
                 default -> command;
             });
         }

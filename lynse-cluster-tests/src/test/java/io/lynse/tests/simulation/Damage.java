@@ -1,6 +1,5 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.metadata.MemberImage;
 import io.lynse.model.CopyState;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.Event;
@@ -81,13 +80,10 @@ final class Damage {
         node.group.damage.reports(node, report);
         Divergence divergence = report.divergence();
         if (divergence == null || !called.add(node.group)) return;
-        // Led from an older copy, a group has two histories, and neither is wrong: the person goes on with the primary's.
-        Set<MemberImage> forked = node.group.ghost.isAbandoned() ? divergence.with() : Set.of();
         world.after(chance.between(World.SECOND / 2, 2 * World.SECOND), () -> {
             called.remove(node.group);
             for (SimNode wrong : node.group.nodes) {
-                boolean isWrong = !wrong.isRight() || forked.contains(wrong.identity()) && wrong.leading() == null;
-                if (wrong.isUp() && isWrong) wrong.hear(new Event.CopyDamaged(CopyState.DAMAGED, "an operator says so"));
+                if (wrong.isUp() && !wrong.isRight()) wrong.hear(new Event.CopyDamaged(CopyState.DAMAGED, "an operator says so"));
             }
             world.counts.decisions++;
         });

@@ -2,6 +2,7 @@ package io.lynse.tests.simulation;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Standing;
 import io.lynse.shard.replication.Effect;
@@ -56,7 +57,23 @@ final class DiskBugs {
             MemberCore.ActiveMembers leading = node.leading();
             if (report == null || leading == null) return effect;
             Lsn last = report.history().last(); // an older copy of its own disk is the beginning of this log
-            return last.compareTo(leading.committed()) < 0 ? new Effect.Send(stale.member(), new Accept(report.fence(), report.stream(), last)) : effect;
+            return last.compareTo(leading.committed()) < 0 ? new Effect.Send(stale.member(), new Accept(report.fence(), report.stream(), last, Lsn.NONE)) : effect;
+        }
+    }
+
+    /** A restarted member is promoted on its own report. */
+    static final class NoWitness extends PlantedBug {
+        @Override
+        boolean requiresWitness() {
+            return false;
+        }
+    }
+
+    /** The coordinator ignores the group's floor. */
+    static final class NoFloor extends PlantedBug {
+        @Override
+        ShardGroupImage groupSeenByWatch(ShardGroupImage group) {
+            return new ShardGroupImage(group.id(), group.primary(), group.epoch(), group.version(), group.replicas());
         }
     }
 

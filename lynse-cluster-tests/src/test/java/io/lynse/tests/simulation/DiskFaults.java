@@ -7,6 +7,9 @@ import java.util.List;
 /** What happens to disks. Never destroys the last one that has everything: nobody promises anything about that. */
 final class DiskFaults {
 
+    /** Restoring a disk takes longer than any probe result or metadata command about the node stays in flight. */
+    static final long RESTORE_TIME = 5 * World.SECOND;
+
     private final Simulation simulation;
     private final Faults faults;
     private final List<SimNode> nodes;
@@ -37,27 +40,67 @@ final class DiskFaults {
         faults.restartLater(node);
     }
 
-    /**
-     * The node starts on an older copy of its own disk. One of an earlier epoch has forgotten its fence, and nobody can know: that must not be done
-     * (docs/replication.md), and is not done here.
-     */
-    void restore(SimNode node, long lasts) {
+    /** What the other members of the group do while a node is restored. */
+    enum Others {
+        KEEP_RUNNING,
+        /** They stay in the in-sync set. */
+        STOP_WITH_IT,
+        /** They are marked stale before the node stops. */
+        STOP_EARLIER
+    }
+
+    /** Copies the node's disk now. Later the node stops, and an operator starts it on that copy. */
+    void restore(SimNode node, long lasts, Others others) {
         if (node.disk.givenUp() != null) return;
         SimDisk copy = node.disk.copy();
+        if (others != Others.KEEP_RUNNING) faults.mend(others == Others.STOP_EARLIER ? lasts / 2 : lasts, () -> stopOthers(node));
         faults.mend(lasts, () -> {
-            boolean older = copy.node.equals(node.disk.node) && copy.standing.seen().equals(node.disk.standing.seen()) && copy.standing.led().equals(node.disk.standing.led());
-            if (!older || !node.group.spares(node)) return;
+            if (!node.isUp()) return;
             node.crash();
-            node.replaceDisk(copy, true);
-            simulation.world.counts.copiedDisks++;
-            faults.restartLater(node);
+            int starts = node.starts();
+            faults.mend(RESTORE_TIME, () -> {
+                if (node.starts() != starts) return;
+                swapIn(node, copy, lasts);
+                node.start();
+            });
         });
+    }
+
+    private void stopOthers(SimNode node) {
+        for (SimNode other : node.group.nodes) {
+            if (other != node) faults.crashFor(other, RESTORE_TIME + node.chance.between(0, 3 * World.SECOND));
+        }
+    }
+
+    /** Replaces the disk if the product promises to notice: another in-sync member has the lost writes, or the floor shows them. */
+    private void swapIn(SimNode node, SimDisk copy, long lasts) {
+        SimDisk current = node.disk;
+        // A copy from an earlier epoch has lost its fence, and two old copies can witness each other (docs/replication.md).
+        boolean sameFence = copy.standing.seen().equals(current.standing.seen()) && copy.standing.led().equals(current.standing.led());
+        if (!copy.node.equals(current.node) || !sameFence || node.group.nodes.stream().anyMatch(one -> one.disk.isRolledBack())) return;
+        boolean spared = node.group.spares(node);
+        boolean isPrimary = node.identity().equals(node.group.image().primary());
+        boolean belowFloor = isPrimary && current.isRight() && copy.last() < node.group.image().floor().value();
+        if (!spared && !belowFloor) return;
+        node.replaceDisk(copy, true);
+        simulation.world.counts.copiedDisks++;
+        if (isPrimary) simulation.world.counts.restoredPrimaries++;
+        if (!spared) faults.mend(World.SECOND + lasts / 2, () -> putBack(node, copy, current));
+    }
+
+    /** The group waits, so the operator puts the current disk back. */
+    private void putBack(SimNode node, SimDisk copy, SimDisk current) {
+        if (node.disk != copy || !node.identity().equals(node.group.image().primary())) return;
+        node.crash();
+        current.standing = copy.standing;
+        node.replaceDisk(current, false);
+        node.start();
     }
 
     /** The node starts on a copy of another one's disk, and so under its identity. An operator looks into it after a while. */
     void copy(SimNode node, SimNode from, long lasts) {
-        // Where that identity has already taken this place, another disk of it is an older copy, without its fence.
-        if (node == from || from.disk.node.equals(node.disk.node) || !from.hasOwnDisk() || from.disk.givenUp() != null || !node.group.spares(node)) return;
+        // If that identity has run at this address, its disk is an old copy of that member: see restore.
+        if (node == from || node.hasHeld(from.disk.node) || !from.hasOwnDisk() || from.disk.givenUp() != null || !node.group.spares(node)) return;
         NodeId next = node.nextId();
         node.crash();
         node.replaceDisk(from.disk.copy(), false);

@@ -10,7 +10,7 @@ final class Faults {
     /** What may go wrong, and how often beside the others. */
     private enum Kind {
         CRASH(2), CRASH_PRIMARY(1), CRASH_MANY(1), PAUSE(1), CUT_OFF(1), CUT_OFF_PRIMARY(1), CUT_BETWEEN(1), SPLIT(2), MEET_AGAIN(2), IN_VAIN(1),
-        METADATA_DOWN(1), METADATA_SLOW(1), COORDINATOR(1), LONELY_LEADER(1), SLOW_DISK(1), FAILED_DISK(0.5), WIPE(1), OLD_DISK(0.5), COPIED_DISK(1), CLOCK(1), SUSPEND(0.5), FORCE(2);
+        METADATA_DOWN(1), METADATA_SLOW(1), COORDINATOR(1), LONELY_LEADER(1), SLOW_DISK(1), FAILED_DISK(0.5), WIPE(1), OLD_DISK(0.5), OLD_PRIMARY_DISK(1), COPIED_DISK(1), CLOCK(1), SUSPEND(0.5), FORCE(2);
 
         final double often;
 
@@ -124,7 +124,8 @@ final class Faults {
             case SLOW_DISK -> disks.slow(node, lasts);
             case FAILED_DISK -> disks.fail(chance.of(0.5) ? primary : node, lasts);
             case WIPE -> disks.wipe(node);
-            case OLD_DISK -> disks.restore(node, lasts);
+            case OLD_DISK -> disks.restore(node, lasts, DiskFaults.Others.KEEP_RUNNING);
+            case OLD_PRIMARY_DISK -> disks.restore(primary, lasts / 2, any(List.of(DiskFaults.Others.values()), chance));
             case COPIED_DISK -> disks.copy(node, any(nodes, chance), lasts);
             case CLOCK -> clock(chance.of(0.5) ? node.clock : any(coordinators, chance).clock(), chance);
             case FORCE -> force(any(simulation.groups, chance), chance);
@@ -230,7 +231,7 @@ final class Faults {
         mend(3 * World.SECOND, () -> crashFor(group.primary(), 2 * World.SECOND));
     }
 
-    private void crashFor(SimNode node, long lasts) {
+    void crashFor(SimNode node, long lasts) {
         if (over || !node.isUp()) return;
         node.crash();
         mend(lasts, () -> {

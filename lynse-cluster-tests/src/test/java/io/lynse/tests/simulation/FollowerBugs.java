@@ -78,7 +78,7 @@ final class FollowerBugs {
             var fence = new Fence(message.fence().group(), epoch);
             return switch (message) {
                 case Hello(_, long stream, var to) -> new Hello(fence, stream, to);
-                case Accept(_, long stream, Lsn keep) -> new Accept(fence, stream, keep);
+                case Accept(_, long stream, Lsn keep, Lsn inherited) -> new Accept(fence, stream, keep, inherited);
                 case Frame(_, long stream, Lsn lsn, Epoch entry, int index, boolean last, var id, var payload, Lsn committed) ->
                     new Frame(fence, stream, lsn, entry, index, last, id, payload, committed);
                 case Commit(_, long stream, Lsn committed) -> new Commit(fence, stream, committed);
@@ -126,6 +126,14 @@ final class FollowerBugs {
                     view.clusterId(), view.group(), view.primaryEpoch(), 0, view.version(), view.primary(), view.replicas(), view.coordinatorUri(), view.owners(),
                     view.durability());
             return new Standing(new Standing.Place(older, place.uri()), stored.seen(), new Epoch(stored.led().value() - 1));
+        }
+
+        /** Also defeats the rule that the first view after a restart starts no epoch. */
+        @Override
+        List<Event> events(SimNode node, Event event) {
+            Standing.Place place = node.disk.standing.place();
+            if (place == null || !(event instanceof Event.ViewSeen)) return List.of(event);
+            return List.of(new Event.ViewSeen(place.view(), place.uri()), event);
         }
     }
 

@@ -22,8 +22,8 @@ final class ForceBugs {
         Decision decide(ClusterImage image, Command command) {
             Decision decision = super.decide(image, command);
             if (!(command instanceof Command.Led(_, Command.ForcePromote(var id, _, var expected, _)))) return decision;
-            if (!(decision instanceof Decision.Accepted(var records)) || !(records.getFirst() instanceof MetadataRecord.PrimaryPromoted(_, var primary, _, var others))) return decision;
-            return new Decision.Accepted(List.of(new MetadataRecord.PrimaryPromoted(id, primary, expected, others)));
+            if (!(decision instanceof Decision.Accepted(var records)) || !(records.getFirst() instanceof MetadataRecord.PrimaryPromoted(_, var primary, _, var others, var floor))) return decision;
+            return new Decision.Accepted(List.of(new MetadataRecord.PrimaryPromoted(id, primary, expected, others, floor)));
         }
     }
 

@@ -33,7 +33,6 @@ final class Ghost {
     private final Map<WriteId, Long> acknowledged = new HashMap<>();
     private final Set<WriteId> refusedForGood = new HashSet<>();
     private long acknowledgedMax;
-    private boolean abandoned;
 
     /** @param minActive members that a write must reach */
     Ghost(int minActive, DamageChecks damage, World.Counts counts) {
@@ -104,7 +103,7 @@ final class Ghost {
     /** After an event of a node. */
     void look(SimNode node) {
         MemberCore.ActiveMembers leading = node.leading();
-        if (leading == null || abandoned) return;
+        if (leading == null) return;
         Branch branch = branch(leading.epoch(), node);
         long upTo = leading.committed().value();
         if (upTo > branch.size()) {
@@ -137,19 +136,18 @@ final class Ghost {
     }
 
     void applies(SimNode node, long lsn, SimEntry entry) {
-        if (abandoned || branches.stream().anyMatch(branch -> branch.has(lsn, entry))) return;
+        if (branches.stream().anyMatch(branch -> branch.has(lsn, entry))) return;
         Branch branch = newest();
         if (lsn > branch.size()) throw new Violation("only committed entries are applied", node.address + " applies " + entry + " at " + lsn + ", committed are " + branch.size());
         throw new Violation("applied prefixes agree", node.address + " applies " + entry + " at " + lsn + ", committed is " + branch.entry(lsn));
     }
 
     void truncates(SimNode node, long from) {
-        if (from <= node.applied() && !abandoned) throw new Violation("no cut into applied entries", node.address + " cuts from " + from + ", applied " + node.applied());
+        if (from <= node.applied()) throw new Violation("no cut into applied entries", node.address + " cuts from " + from + ", applied " + node.applied());
     }
 
     /** @param value of the change that was asked for, which no other request has */
     void acknowledged(WriteId id, long value, long lsn, boolean done) {
-        if (abandoned) return;
         Branch branch = branches.reversed().stream().filter(one -> lsn <= one.size() && one.entry(lsn).change().value() == value).findFirst().orElse(null);
         if (branch == null) throw new Violation("acknowledged is committed", id + " at " + lsn + (lsn <= newest().size() ? " is " + newest().entry(lsn) : ""));
         SimEntry entry = branch.entry(lsn);
@@ -165,7 +163,6 @@ final class Ghost {
 
     void refused(WriteId id) {
         refusedForGood.add(id);
-        if (abandoned) return;
         for (Branch branch : branches) {
             if (branch.rows().results().containsKey(id)) throw new Violation("what was refused is never found", id + " is committed");
         }
@@ -173,7 +170,7 @@ final class Ghost {
 
     /** Every member that the metadata calls active, and whose disk is the one it means, has every acknowledged write. */
     void activeHaveAll(ShardGroupImage group, java.util.function.Function<MemberImage, @Nullable SimNode> nodes) {
-        if (acknowledgedMax == 0 || abandoned || waitsForForced()) return;
+        if (acknowledgedMax == 0 || waitsForForced()) return;
         for (MemberImage member : group.activeMembers()) {
             SimNode node = nodes.apply(member);
             if (node == null || !node.identity().equals(member)) continue; // wiped: not that member any more
@@ -197,19 +194,9 @@ final class Ghost {
 
     /** A primary takes what a member has for the beginning of its stream. @param counted whether it waits for it */
     void begins(MemberImage member, boolean counted, long keep, long committedThere) {
-        if (counted && keep < committedThere && !abandoned) {
+        if (counted && keep < committedThere) {
             throw new Violation("a disk that lost committed entries is noticed", member + " is waited for and has " + keep + " of " + committedThere + " committed");
         }
-    }
-
-    /** Nothing is promised any more: it was led by a disk that had lost what it held. */
-    void abandon() {
-        abandoned = true;
-        damage.abandon();
-    }
-
-    boolean isAbandoned() {
-        return abandoned;
     }
 
     // ---- what is seen
@@ -223,14 +210,14 @@ final class Ghost {
         LOST
     }
 
-    /** @param epoch the highest that the member had seen; @param begun when the read began */
+    /** @param epoch the epoch under which the member answered; @param begun when the read began */
     Shown read(int key, long applied, @Nullable Long value, long epoch, Moment begun) {
-        if (abandoned) return Shown.ALL;
         Branch newest = newest();
         long atLeast = begun.acknowledged;
         for (Branch branch : branches.subList(Math.min(begun.branches, branches.size()), branches.size())) atLeast = Math.min(atLeast, branch.inherited());
-        boolean unaware = epoch < newest.since().value();
-        if (unaware && branches.stream().anyMatch(branch -> applied <= branch.size() && Objects.equals(branch.value(key, applied), value))) return Shown.LOST;
+        // The member is on another branch: it has not heard of a forced promotion, or was chosen by one and does not lead yet.
+        boolean onOtherBranch = !newest.since().equals(forced.floor(new Epoch(epoch)));
+        if (onOtherBranch && branches.stream().anyMatch(branch -> applied <= branch.size() && Objects.equals(branch.value(key, applied), value))) return Shown.LOST;
         if (applied > newest.size()) throw new Violation("reads show committed writes", "LSN " + applied);
         Long expected = newest.value(key, applied);
         if (!Objects.equals(expected, value)) throw new Violation("a read shows its LSN", "key " + key + " at " + applied + " is " + value + ", not " + expected);
@@ -240,12 +227,11 @@ final class Ghost {
     // ---- at the end
 
     boolean allApplied(List<SimNode> nodes) {
-        return abandoned || nodes.stream().allMatch(node -> node.isUp() && node.applied() == newest().size());
+        return nodes.stream().allMatch(node -> node.isUp() && node.applied() == newest().size());
     }
 
     /** When all is healed and quiet. @return whether a row that no hash betrays is wrong in every copy: it was copied before anybody could know */
     boolean equalEverywhere(List<SimNode> nodes) {
-        if (abandoned) return false;
         Branch branch = newest();
         Rows one = nodes.getFirst().rows();
         for (SimNode node : nodes) {

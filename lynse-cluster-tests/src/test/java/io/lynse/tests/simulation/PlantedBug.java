@@ -137,4 +137,12 @@ class PlantedBug {
     boolean verifiesFiles() {
         return true;
     }
+
+    boolean requiresWitness() {
+        return true;
+    }
+
+    ShardGroupImage groupSeenByWatch(ShardGroupImage group) {
+        return group;
+    }
 }

@@ -77,5 +77,7 @@ final class PlantedBugs {
         ALL.put("lostPartStays", ForceBugs.LostPartStays::new);
         ALL.put("ownAckBeforeFsync", PrimaryBugs.OwnAckBeforeFsync::new);
         ALL.put("aloneNotPromoted", ClusterBugs.AloneNotPromoted::new);
+        ALL.put("noWitness", DiskBugs.NoWitness::new);
+        ALL.put("noFloor", DiskBugs.NoFloor::new);
     }
 }

@@ -130,7 +130,8 @@ final class PrimaryBugs {
             long shifted = shift.getOrDefault(node.address, 0L);
             return effects.stream().map(effect -> switch (effect) {
                 case Effect.Propose(Command.MarkActive(var group, var member, var epoch, long version)) -> new Effect.Propose(new Command.MarkActive(group, member, epoch, version - shifted));
-                case Effect.Propose(Command.MarkStale(var group, var member, var epoch, long version)) -> new Effect.Propose(new Command.MarkStale(group, member, epoch, version - shifted));
+                case Effect.Propose(Command.MarkStale(var group, var member, var epoch, long version, var committed)) ->
+                    new Effect.Propose(new Command.MarkStale(group, member, epoch, version - shifted, committed));
                 default -> effect;
             }).toList();
         }
@@ -241,8 +242,8 @@ final class PrimaryBugs {
         @Override
         List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Send(MemberImage to, Accept(var fence, long stream, _))
-                            ? new Effect.Send(to, new Accept(fence, stream, new Lsn(Math.min(node.disk.last(), reported.getOrDefault(node.address + to, Lsn.NONE).value()))))
+                    .map(effect -> effect instanceof Effect.Send(MemberImage to, Accept(var fence, long stream, _, Lsn inherited))
+                            ? new Effect.Send(to, new Accept(fence, stream, new Lsn(Math.min(node.disk.last(), reported.getOrDefault(node.address + to, Lsn.NONE).value())), inherited))
                             : effect)
                     .toList();
         }
@@ -261,8 +262,8 @@ final class PrimaryBugs {
         @Override
         List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Send(MemberImage to, Accept(var fence, long stream, Lsn keep))
-                            ? new Effect.Send(to, new Accept(fence, stream, keep(node, Objects.requireNonNull(reports.get(node.address + to)), keep)))
+                    .map(effect -> effect instanceof Effect.Send(MemberImage to, Accept(var fence, long stream, Lsn keep, Lsn inherited))
+                            ? new Effect.Send(to, new Accept(fence, stream, keep(node, Objects.requireNonNull(reports.get(node.address + to)), keep), inherited))
                             : effect)
                     .toList();
         }

@@ -102,7 +102,9 @@ final class SimClient {
     private void judge(SimGroup group, int key, long applied, SimRead.Told told, Ghost.Moment begun, ReadAttempts.Need need) {
         boolean strong = need == ReadAttempts.Need.STRONG;
         if (strong && !told.unconfirmed().isEmpty()) throw new Violation("a strong read has no exception", told.toString());
-        switch (group.ghost.read(key, applied, told.answer().value(), told.answer().epoch(), begun)) {
+        // A member answers an unconfirmed read because of its view, even if it has since heard of a later epoch.
+        long epoch = told.unconfirmed().isEmpty() ? told.answer().epoch() : told.answer().viewEpoch();
+        switch (group.ghost.read(key, applied, told.answer().value(), epoch, begun)) {
             case ALL -> {}
             case LOST -> world.counts.readsOfLost++;
             case OLDER -> {

@@ -249,6 +249,13 @@ final class SimCoordinator {
         List<MemberImage> others = group.activeMembers().stream().filter(member -> !member.equals(group.primary()) && member.bound()).toList();
         if (others.isEmpty() || leads().isEmpty()) return;
         MemberImage candidate = others.get(chance.below(others.size()));
+        // As in the product, the candidate is probed first, and must have caught up since its last restart.
+        simulation.toNode(address, candidate.uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
+            if (!report.unverified()) beginSwitchOver(group, candidate);
+        }))));
+    }
+
+    private void beginSwitchOver(ShardGroupImage group, MemberImage candidate) {
         simulation.toNode(address, group.primary().uri(), SimNode::handOver);
         world.trace(11, () -> address + " begins a switchover to " + candidate);
         for (int look = 1; look <= 20; look++) later(look * 100 * World.MILLI, () -> switchOver(group, candidate));

@@ -123,6 +123,11 @@ final class SimDisk {
         if (reconciled && hasCommitted) rolledBack = false;
     }
 
+    /** This old copy turned out to lack nothing that was committed. */
+    void markCurrent() {
+        rolledBack = false;
+    }
+
     SimDisk copy() {
         return copyAs(node);
     }

@@ -52,13 +52,16 @@ final class SimGroup {
     }
 
     void checkActive() {
-        SimNode primary = simulation.node(image().primary());
-        if (primary != null && primary.identity().equals(image().primary()) && primary.lacksCommitted() && !ghost.isAbandoned()) {
-            // It came back so, active, when nobody was there who knew better. A write may be lost so, and no node can tell.
-            ghost.abandon();
-            simulation.world.counts.ledByOldCopies++;
-        }
         ghost.activeHaveAll(image(), simulation::node);
+    }
+
+    /** A node on an old copy of its disk may lead only if the copy has every committed entry. */
+    void checkLeader(SimNode node) {
+        if (node.leading() == null || !node.disk.isRolledBack()) return;
+        if (!ghost.hasCommitted(node.disk)) {
+            throw new Violation("an old disk does not lead", node.address + " leads with a log that ends at " + node.disk.last());
+        }
+        node.disk.markCurrent();
     }
 
     /** Whether another active member has everything as it was written. */

@@ -9,7 +9,9 @@ import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationSettings;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -23,8 +25,13 @@ final class SimNode {
      *
      * @param value of the key asked for, as of the answer; null: no such row, or no read
      * @param epoch the highest that the node had seen when it answered
+     * @param viewEpoch the epoch of the last view that the node had adopted
      */
-    record NodeAnswer(Answer answer, @Nullable Long value, long epoch) {}
+    record NodeAnswer(Answer answer, @Nullable Long value, long epoch, long viewEpoch) {
+        NodeAnswer(Answer answer, @Nullable Long value, long epoch) {
+            this(answer, value, epoch, epoch);
+        }
+    }
 
     final SimGroup group;
     final String address;
@@ -38,6 +45,8 @@ final class SimNode {
     SimDisk disk;
     private @Nullable SimProcess process;
     private int identities;
+    private int starts;
+    private final Set<NodeId> identitiesHeld = new HashSet<>();
     private long forceMax = 5 * World.MILLI;
     private long applyMax = World.MILLI;
 
@@ -88,6 +97,8 @@ final class SimNode {
     // ---- life
 
     void start() {
+        starts++;
+        identitiesHeld.add(disk.node);
         clock.boot();
         if (simulation.bug.forgetsResults()) disk.forgetResults();
         disk.standing = simulation.bug.onStart(disk.standing);
@@ -130,6 +141,16 @@ final class SimNode {
     void adoptCopy(NodeId next) {
         disk = disk.copyAs(next);
         note(8, () -> "adopts the copy as " + next);
+    }
+
+    /** Returns how often a process was started on this machine. */
+    int starts() {
+        return starts;
+    }
+
+    /** Returns whether a disk with this identity is here, or has ever run here. */
+    boolean hasHeld(NodeId identity) {
+        return disk.node.equals(identity) || identitiesHeld.contains(identity);
     }
 
     /** Whether its identity is one that it was given, and not that of another node. */

@@ -6,6 +6,7 @@ import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.GroupView;
+import io.lynse.shard.membership.Standing;
 import io.lynse.shard.replication.Answer;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
@@ -161,6 +162,7 @@ final class SimProcess {
         for (Event heard : simulation.bug.events(node, event)) {
             if (ended) return;
             var effects = simulation.bug.effects(node, core.on(heard, node.nanos()));
+            node.group.checkLeader(node);
             node.group.ghost.look(node);
             for (Effect effect : effects) {
                 if (simulation.crashesAmid()) {
@@ -201,7 +203,7 @@ final class SimProcess {
             }
             case Effect.Apply(Lsn upTo) -> applyUpTo(upTo.value());
             case Effect.Send(var to, var message) -> {
-                if (message instanceof ReplicationMessage.Accept(_, _, Lsn keep)) begins(to, keep);
+                if (message instanceof ReplicationMessage.Accept(_, _, Lsn keep, _)) begins(to, keep);
                 node.note(10 + message.getClass().getSimpleName().length(), () -> "-> " + to + " " + message);
                 MemberImage from = node.identity();
                 simulation.toNode(node.address, to.uri(), receiver -> receiver.receive(from, message));
@@ -263,7 +265,10 @@ final class SimProcess {
             return;
         }
         if (answer instanceof Answer.Readable && rows.isWrong(who.key)) world.counts.damagedReads++;
-        who.reply.accept(new SimNode.NodeAnswer(answer, answer instanceof Answer.Readable ? rows.value(who.key) : null, node.disk.standing.seen().value()));
+        Standing standing = node.disk.standing;
+        Epoch viewEpoch = standing.place() == null ? Epoch.NONE : standing.place().view().primaryEpoch();
+        Long value = answer instanceof Answer.Readable ? rows.value(who.key) : null;
+        who.reply.accept(new SimNode.NodeAnswer(answer, value, standing.seen().value(), viewEpoch.value()));
     }
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {

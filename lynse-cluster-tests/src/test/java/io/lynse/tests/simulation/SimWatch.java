@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation;
 
+import io.lynse.coordinator.failover.LogReport;
 import io.lynse.coordinator.health.GroupWatch;
 import io.lynse.coordinator.health.Sighting;
 import io.lynse.metadata.Command;
@@ -8,6 +9,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
+import io.lynse.shard.membership.Standing;
 import io.lynse.shard.replication.MemberReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,11 +35,11 @@ final class SimWatch {
         this.coordinator = coordinator;
         this.simulation = simulation;
         this.id = id;
-        watch = new GroupWatch(new GroupWatch.Settings(Duration.ofNanos(INTERVAL), simulation.bug.looksAtOnce()), simulation.bug.breakers(FAILURES));
+        watch = new GroupWatch(new GroupWatch.Settings(Duration.ofNanos(INTERVAL), simulation.bug.looksAtOnce(), simulation.bug.requiresWitness()), simulation.bug.breakers(FAILURES));
     }
 
     void on(GroupWatch.Event event) {
-        ShardGroupImage group = coordinator.group(id);
+        ShardGroupImage group = simulation.bug.groupSeenByWatch(coordinator.group(id));
         List<GroupWatch.Action> actions = watch.on(event, group, coordinator.leads(), coordinator.nanos());
         for (GroupWatch.Action action : simulation.bug.actions(watch, group, event, actions)) carryOut(action, group);
         sleep();
@@ -60,9 +62,7 @@ final class SimWatch {
         switch (action) {
             case GroupWatch.Action.Probe(MemberImage member) -> probe(member.uri(), group);
             case GroupWatch.Action.Bind(String uri, NodeId node) -> propose(new Command.BindNode(group.id(), uri, node));
-            case GroupWatch.Action.Lead(var next) -> propose(next.oldStays()
-                    ? new Command.SwitchOver(next.group(), next.candidate(), next.expected(), next.seen())
-                    : new Command.Promote(next.group(), next.candidate(), next.expected(), next.seen()));
+            case GroupWatch.Action.Lead(var next) -> propose(next.command());
             case GroupWatch.Action.SwitchOver _ -> throw new IllegalStateException("no node here is stopped, they are killed");
             case GroupWatch.Action.AskOthers(var uris) -> coordinator.toOthers(id, new GroupWatch.Event.Asked(coordinator.address, uris));
             case GroupWatch.Action.TellReached(String to, String uri) -> coordinator.to(to, id, new GroupWatch.Event.ReachedByOther(uri));
@@ -85,10 +85,12 @@ final class SimWatch {
         GroupView view = coordinator.view(group);
         simulation.toNode(coordinator.address, uri, node -> {
             NodeId met = node.disk.node;
+            Standing.Place place = node.disk.standing.place();
+            boolean mayJoin = place == null || place.view().group().equals(id);
             Consumer<MemberReport> heard = report -> simulation.network.send(
                     node.address, coordinator.address, () -> coordinator.whenUp(() -> {
                         said.put(uri, report);
-                        saw.accept(new Sighting.Met(met, of(report, group)));
+                        saw.accept(new Sighting.Met(met, of(report, group), mayJoin));
                     }));
             if (simulation.bug.probesCarryViews()) node.view(view, heard);
             else node.report(heard);
@@ -99,7 +101,9 @@ final class SimWatch {
     private io.lynse.coordinator.failover.MemberReport of(MemberReport report, ShardGroupImage group) {
         boolean leads = report.leads() && report.seen().equals(group.epoch());
         boolean misses = report.refused() || report.silence().toNanos() >= FAILURES * INTERVAL;
-        return new io.lynse.coordinator.failover.MemberReport(leads, report.seen(), report.led(), report.last(), misses, simulation.bug.heard(report.copy(), leads), report.trouble());
+        var log = new LogReport(report.lastEpoch(), report.last(), report.applied(), report.unverified());
+        return new io.lynse.coordinator.failover.MemberReport(
+                leads, report.seen(), report.led(), log, misses, simulation.bug.heard(report.copy(), leads), false, false, report.trouble());
     }
 
     private void propose(Command command) {

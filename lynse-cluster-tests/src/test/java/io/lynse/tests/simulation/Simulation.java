@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One run: shard groups of two and three, coordinators, metadata, clients, and faults until the time is over; then peace, and a last look. */
@@ -45,26 +46,43 @@ final class Simulation {
     private final Chance ends;
     private double crashAmid;
 
-    private Simulation(long seed, PlantedBug bug, boolean prints) {
+    /** @param otherSize the members of a second group; 0: there is none */
+    private record Shape(Durability durability, int size, int otherSize, double trims, int applyLagMax) {
+
+        static Shape random(Chance chance) {
+            boolean mirrors = !chance.of(0.08);
+            int minActive = mirrors && chance.of(0.15) ? 2 : 1;
+            int size = 2 + chance.below(2);
+            int other = chance.of(0.3) ? 1 : 5 - size;
+            double trims = chance.of(0.5) ? 0.5 : 0;
+            int applyLagMax = chance.of(0.3) ? 3 : 1_000;
+            boolean two = chance.of(0.4);
+            var durability = new Durability(mirrors, two ? Math.min(minActive, other) : minActive);
+            return new Shape(durability, size, two ? other : 0, trims, applyLagMax);
+        }
+    }
+
+    /** Creates a cluster with clients and without faults, for a test that injects its own. */
+    static Simulation scripted(int size, int otherSize) {
+        var shape = new Shape(Durability.DEFAULT, size, otherSize, 0, 1_000);
+        return new Simulation(1, PlantedBug.NONE, Boolean.getBoolean("lynse.trace"), _ -> shape);
+    }
+
+    private Simulation(long seed, PlantedBug bug, boolean prints, Function<Chance, Shape> shapes) {
         world = new World(seed, prints);
         this.bug = bug;
         network = new Network(world);
         crashes = world.chance("crashes amid effects");
         ends = world.chance("end");
         Chance chance = world.chance("simulation");
-        boolean mirrors = !chance.of(0.08);
-        int minActive = mirrors && chance.of(0.15) ? 2 : 1;
-        int size = 2 + chance.below(2);
-        int other = chance.of(0.3) ? 1 : 5 - size;
-        trims = chance.of(0.5) ? 0.5 : 0;
-        int applyLagMax = chance.of(0.3) ? 3 : 1_000;
-        boolean two = chance.of(0.4);
-        durability = new Durability(mirrors, two ? Math.min(minActive, other) : minActive);
-        groups.add(new SimGroup(this, new ShardGroupId("sg0"), 'n', size));
-        if (two) groups.add(new SimGroup(this, new ShardGroupId("sg1"), 'm', other));
+        Shape shape = shapes.apply(chance);
+        trims = shape.trims();
+        durability = shape.durability();
+        groups.add(new SimGroup(this, new ShardGroupId("sg0"), 'n', shape.size()));
+        if (shape.otherSize() > 0) groups.add(new SimGroup(this, new ShardGroupId("sg1"), 'm', shape.otherSize()));
         metadata = new SimMetadata(world, bug, ClusterImage.initial("simulated", 8, durability, groups.stream().map(SimGroup::initial).toList()), this::checkActive, this::forces);
         for (SimGroup group : groups) {
-            group.start(settings(applyLagMax));
+            group.start(settings(shape.applyLagMax()));
             for (SimNode node : group.nodes) nodes.put(node.uri, node);
         }
         int many = 2 + chance.below(2);
@@ -87,7 +105,7 @@ final class Simulation {
 
     /** @throws Violation if a rule was broken */
     static Outcome run(long seed, PlantedBug bug, boolean prints) {
-        var simulation = new Simulation(seed, bug, prints);
+        var simulation = new Simulation(seed, bug, prints, Shape::random);
         simulation.run();
         return new Outcome(simulation.world.hash(), simulation.world.counts, simulation.groups.stream().mapToInt(group -> group.ghost.acknowledgedCount()).sum());
     }
@@ -99,11 +117,23 @@ final class Simulation {
         world.runUntil(HOSTILE);
         faults.end();
         damage.end();
-        world.runUntil(HOSTILE + PEACE);
-        for (SimClient client : clients) client.stop();
-        world.runUntil(HOSTILE + PEACE + 10 * World.SECOND);
-        List<SimGroup> healed = groups.stream().filter(this::isHealed).toList();
-        healed.forEach(this::replacesWhoIsGone);
+        heal().forEach(this::replacesWhoIsGone);
+    }
+
+    /** Runs without faults, stops the clients and checks the final state. Returns the groups that need no operator. */
+    List<SimGroup> heal() {
+        runFor(PEACE);
+        stopClients();
+        runFor(10 * World.SECOND);
+        return groups.stream().filter(this::isHealed).toList();
+    }
+
+    void runFor(long nanos) {
+        world.runUntil(world.now() + nanos);
+    }
+
+    void stopClients() {
+        clients.forEach(SimClient::stop);
     }
 
     private boolean isHealed(SimGroup group) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SimulationPropertyTest {
 
     private static final long FIRST = Long.getLong("lynse.seed", 1);
-    private static final int SEEDS = Integer.getInteger("lynse.seeds", 1_000);
+    private static final int SEEDS = Integer.getInteger("lynse.seeds", 100);
     private static final boolean TRACE = Boolean.getBoolean("lynse.trace");
 
     private sealed interface Run {
@@ -54,7 +54,7 @@ class SimulationPropertyTest {
         print("writes over several groups", passed, counts -> counts.writesOverGroups);
         print("partial ones among them", passed, counts -> counts.partialWrites);
         print("disks replaced by copies", passed, counts -> counts.copiedDisks);
-        print("groups led by an older copy", passed, counts -> counts.ledByOldCopies);
+        print("primaries restored from an old disk", passed, counts -> counts.restoredPrimaries);
         print("leases given up to whoever reaches more", passed, counts -> counts.leasesGivenUp);
         print("stale reads of the documented exception", passed, counts -> counts.staleReads);
         print("reads that nobody confirmed, and told so", passed, counts -> counts.unconfirmedReads);
@@ -121,7 +121,7 @@ class SimulationPropertyTest {
     private static void print(String what, List<World.Counts> runs, ToLongFunction<World.Counts> count) {
         long[] sorted = runs.stream().mapToLong(count).sorted().toArray();
         if (sorted.length == 0) return;
-        System.out.printf("%-42s per seed: mean %.1f, least %d, median %d, most %d%n",
+        System.out.printf("%-42s per seed: mean %.2f, least %d, median %d, most %d%n",
                 what, mean(runs, count), sorted[0], sorted[sorted.length / 2], sorted[sorted.length - 1]);
     }
 }

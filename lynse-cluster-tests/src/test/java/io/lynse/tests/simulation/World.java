@@ -30,7 +30,7 @@ final class World {
         long writesOverGroups;
         long partialWrites; // of them
         long copiedDisks;
-        long ledByOldCopies; // groups
+        long restoredPrimaries; // primaries started on an old copy of their disk
         long switchovers; // of the promotions
         long forced; // of the promotions
         long lostByForce; // acknowledged writes

@@ -152,7 +152,7 @@ public class CoordinatorNode {
                 new KeeperMeans(
                         authority, lease, peers, NodeProbe.over(shards, tls), switchover, promotions, clusterHealth, clock, alarms, settings.coordinatorUri(),
                         health.interval().multipliedBy(health.failures())),
-                breakers, new Reconciler(authority, lease, groups, alarms), new GroupWatch.Settings(health.interval(), health.fastFailover()));
+                breakers, new Reconciler(authority, lease, groups, alarms), new GroupWatch.Settings(health.interval(), health.fastFailover(), health.requireWitness()));
     }
 
     @Bean

@@ -76,6 +76,12 @@ public final class CoordinatorOptions {
     @Env("LYNSE_HEALTH_FAST_FAILOVER")
     private boolean healthFastFailover = true;
 
+    @Option(names = "--require-witness", paramLabel = "BOOL", arity = "1", defaultValue = "true",
+            description = "promote a restarted member only after another in-sync member has confirmed that its log is current;"
+                    + " with false, a primary restored from an old disk can lose acknowledged writes")
+    @Env("LYNSE_REQUIRE_WITNESS")
+    private boolean requireWitness = true;
+
     /**
      * What the file says; {@link ClusterConfig#NONE} where there is none and owners of the metadata are named.
      * @throws SettingsException naming the flags
@@ -153,6 +159,7 @@ public final class CoordinatorOptions {
         properties.put("lynse.health.interval", Math.round(healthIntervalSecs * 1000) + "ms");
         properties.put("lynse.health.failures", healthFailures);
         properties.put("lynse.health.fast-failover", healthFastFailover);
+        properties.put("lynse.health.require-witness", requireWitness);
         if (serve.apiKey() == null && cluster.apiKey() != null) properties.put("lynse.http.api-key", cluster.apiKey());
         if (cluster.jsonLimitMb() != null && !limitGiven.test("--json-limit-mb")) properties.put("lynse.http.json-limit", cluster.jsonLimitMb() + "MB");
         if (cluster.payloadLimitMb() != null && !limitGiven.test("--payload-limit-mb")) {

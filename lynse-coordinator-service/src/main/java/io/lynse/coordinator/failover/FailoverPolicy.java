@@ -20,22 +20,30 @@ import org.jspecify.annotations.Nullable;
  * Who becomes primary, and when it is safe. One coordinator that cannot reach a primary proves nothing: the candidate must miss
  * it too. A primary that was restarted is promoted anew, into an epoch it has not led. One whose copy is damaged, or that is being stopped, is
  * followed by another active member, and leads as long as there is none. So is one whose disk hangs: its own word is enough, though the others
- * may still hear it. One whose disk is full hands over to one that has room.
+ * may still hear it. One whose disk is full hands over to one that has room. A restarted member must also pass {@link RestartCheck}.
  */
 public final class FailoverPolicy {
 
     private FailoverPolicy() {}
 
-    /** @param reports by member; only members that count as healthy, and are who the image says they are */
-    public static FailoverDecision decide(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
+    /**
+     * @param reports        by member; only members that count as healthy, and are who the image says they are
+     * @param requireWitness whether a restarted member is promoted only after another in-sync member has reported
+     */
+    public static FailoverDecision decide(ShardGroupImage group, Map<MemberImage, MemberReport> reports, boolean requireWitness) {
         MemberReport primary = reports.get(group.primary());
         if (primary != null && primary.leads() && primary.isWhole()) {
             if (!primary.draining() && !primary.full()) return new Keep(group.primary());
             Optional<Promote> next = primary.draining() ? follower(group, reports, PromotionCause.STOPPED) : heir(group, reports, PromotionCause.DISK_FULL);
             return next.<FailoverDecision>map(HandOver::new).orElse(new Keep(group.primary()));
         }
-        Optional<Candidate> best = best(group, reports);
-        if (best.isEmpty()) return new NoSafeMember(group.id(), waitsFor(group, reports));
+        var check = new RestartCheck(group, reports, requireWitness);
+        List<Candidate> candidates = candidates(group, reports);
+        Optional<Candidate> best = best(candidates.stream().filter(candidate -> check.objection(candidate.member()).isEmpty()));
+        if (best.isEmpty()) {
+            Optional<String> objection = best(candidates.stream()).flatMap(candidate -> check.objection(candidate.member()));
+            return new NoSafeMember(group.id(), objection.orElseGet(() -> waitsFor(group, reports)));
+        }
         Candidate chosen = best.get();
         if (chosen.wasPrimary() && chosen.report().leads()) return new Keep(group.primary());
         // It lacks one collection, or has wrong rows; the other one would take no writes of any.
@@ -45,7 +53,7 @@ public final class FailoverPolicy {
             return new NoSafeMember(group.id(), group.primary() + " does not lead: " + chosen.report().trouble());
         }
         boolean oldStays = primary != null && primary.isWhole() && !chosen.wasPrimary();
-        return new Promote(group.id(), chosen.member(), group.epoch(), chosen.report().seen(), oldStays, cause(group, primary, chosen));
+        return chosen.promotion(group, oldStays, cause(group, primary, chosen));
     }
 
     private static PromotionCause cause(ShardGroupImage group, @Nullable MemberReport primary, Candidate chosen) {
@@ -65,18 +73,24 @@ public final class FailoverPolicy {
         return follower(group, roomy, cause);
     }
 
-    /** Any other active member has every acknowledged write. */
+    /** Any other active member has every acknowledged write, once the primary has verified its log. */
     private static Optional<Promote> follower(ShardGroupImage group, Map<MemberImage, MemberReport> reports, PromotionCause cause) {
         var others = new HashMap<>(reports);
         others.remove(group.primary());
-        return best(group, others).map(heir -> new Promote(group.id(), heir.member(), group.epoch(), heir.report().seen(), true, cause));
+        others.values().removeIf(report -> report.log().unverified());
+        return best(candidates(group, others).stream()).map(heir -> heir.promotion(group, true, cause));
     }
 
-    private static Optional<Candidate> best(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
+    private static List<Candidate> candidates(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
         return group.activeMembers().stream() // any other member may lack an acknowledged write
                 .filter(MemberImage::bound)
                 .flatMap(member -> Stream.ofNullable(reports.get(member)).map(report -> new Candidate(member, report, member.equals(group.primary()))))
                 .filter(Candidate::mayLead)
+                .toList();
+    }
+
+    private static Optional<Candidate> best(Stream<Candidate> candidates) {
+        return candidates
                 // Each of them has all acknowledged writes; the longest log also keeps the most of those in doubt.
                 .max(Comparator.comparing((Candidate candidate) -> candidate.report().isWhole())
                         .thenComparing(candidate -> !candidate.lacksSomething())
@@ -97,6 +111,10 @@ public final class FailoverPolicy {
     }
 
     private record Candidate(MemberImage member, MemberReport report, boolean wasPrimary) {
+
+        Promote promotion(ShardGroupImage group, boolean oldStays, PromotionCause cause) {
+            return new Promote(group.id(), member, group.epoch(), report.seen(), oldStays, cause, report.log().committed());
+        }
 
         /** Who hears no primary calls a copy whole that lacks one collection: it may be the only one. */
         boolean lacksSomething() {

@@ -12,16 +12,22 @@ import java.time.Duration;
  * @param leads    whether it writes in the view's epoch, now
  * @param seen     highest epoch it has seen
  * @param led      highest epoch it has led
- * @param lastLsn  end of its log
+ * @param log      the state of its log
  * @param misses   whether it has itself heard nothing from its primary for the detection time, or was just refused a connection by it
  * @param copy     what it knows of its own copy
  * @param draining whether it is being stopped
  * @param full     whether it refuses writes for want of space on its disk
  * @param trouble  why it does not lead, for people; empty: nothing
  */
-public record MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, boolean misses, CopyState copy, boolean draining, boolean full, String trouble) {
+public record MemberReport(
+        boolean leads, Epoch seen, Epoch led, LogReport log, boolean misses, CopyState copy, boolean draining, boolean full, String trouble) {
 
     private static final int FOLLOWER_PART = 3;
+
+    /** Creates the report of a member that states only the end of its log. */
+    public MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, boolean misses, CopyState copy, boolean draining, boolean full, String trouble) {
+        this(leads, seen, led, new LogReport(Epoch.NONE, lastLsn, Lsn.NONE, false), misses, copy, draining, full, trouble);
+    }
 
     /** Of a member with room on its disk. */
     public MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, boolean misses, CopyState copy, boolean draining, String trouble) {
@@ -43,11 +49,16 @@ public record MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, bo
         boolean misses = said.primaryRefuses() || said.primarySilence().compareTo(detection) >= 0;
         // Members may share a disk, and are not asked at the same moment: one that hangs, too, is not to follow.
         boolean hangs = said.diskSilence().compareTo(isPrimary ? detection : detection.dividedBy(FOLLOWER_PART)) >= 0;
+        var log = new LogReport(said.lastEpoch(), said.lastLsn(), said.committedLsn(), said.unverified());
         if (!hangs || said.copy() != CopyState.WHOLE) {
-            return new MemberReport(leads, said.seenEpoch(), said.ledEpoch(), said.lastLsn(), misses, said.copy(), said.draining(), said.diskFull(), said.trouble());
+            return new MemberReport(leads, said.seenEpoch(), said.ledEpoch(), log, misses, said.copy(), said.draining(), said.diskFull(), said.trouble());
         }
         String trouble = "its log has waited for the disk for " + said.diskSilence().toSeconds() + " s";
-        return new MemberReport(false, said.seenEpoch(), said.ledEpoch(), said.lastLsn(), misses, CopyState.UNCERTAIN, said.draining(), said.diskFull(), trouble);
+        return new MemberReport(false, said.seenEpoch(), said.ledEpoch(), log, misses, CopyState.UNCERTAIN, said.draining(), said.diskFull(), trouble);
+    }
+
+    public Lsn lastLsn() {
+        return log.last();
     }
 
     public boolean isWhole() {

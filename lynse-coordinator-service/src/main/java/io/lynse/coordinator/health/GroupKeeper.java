@@ -185,11 +185,11 @@ final class GroupKeeper {
             case ProbeResult.HttpOnly(String reason) -> new Sighting.Odd(reason);
             case ProbeResult.Refused(_, String reason) -> new Sighting.Odd(reason);
             case ProbeResult.Answered(NodeReport report, _) -> {
-                NodeStatus status = NodeStatus.of(probed.member(), probed.result(), false, probed.clusterId(), probed.epoch());
+                NodeStatus status = NodeStatus.of(probed.member(), probed.result(), false, probed.clusterId(), id, probed.epoch());
                 if (status.isDisplaced()) yield new Sighting.Silent(status.reason());
-                if (!status.healthy() && !status.isAnotherNode()) yield new Sighting.Odd(status.reason());
+                if (!status.healthy() && !status.isAnotherNode() && !status.isInOtherGroup()) yield new Sighting.Odd(status.reason());
                 if (status.healthy()) means.clock().observe(report.largestStamp());
-                yield new Sighting.Met(report.nodeId(), MemberReport.of(report, probed.epoch(), means.detection()));
+                yield new Sighting.Met(report.nodeId(), MemberReport.of(report, probed.epoch(), means.detection()), !status.isInOtherGroup());
             }
         };
     }
@@ -208,10 +208,7 @@ final class GroupKeeper {
 
     private void promote(FailoverDecision.Promote promote, LeaseEpoch lease) {
         try {
-            Command command = promote.oldStays()
-                    ? new Command.SwitchOver(id, promote.candidate(), promote.expected(), promote.seen())
-                    : new Command.Promote(id, promote.candidate(), promote.expected(), promote.seen());
-            ClusterImage after = means.authority().propose(new Command.Led(lease, command), Deadline.after(PROPOSAL_MAX)).image();
+            ClusterImage after = means.authority().propose(new Command.Led(lease, promote.command()), Deadline.after(PROPOSAL_MAX)).image();
             lastFailure = "";
             means.promotions().tell(after.group(id), promote.cause());
         } catch (LynseException refused) {
@@ -233,7 +230,7 @@ final class GroupKeeper {
 
     private NodeStatus status(Probed probed) {
         String uri = probed.member().uri();
-        NodeStatus status = NodeStatus.of(probed.member(), probed.result(), watch.unhealthy(uri), probed.clusterId(), probed.epoch());
+        NodeStatus status = NodeStatus.of(probed.member(), probed.result(), watch.unhealthy(uri), probed.clusterId(), id, probed.epoch());
         String refusal = refusals.get(uri);
         boolean wouldJoin = status.isAnotherNode() || status.healthy() && !probed.member().bound();
         return refusal != null && wouldJoin ? status.copied(refusal) : status;
@@ -244,8 +241,8 @@ final class GroupKeeper {
             case FailoverDecision.Keep _, FailoverDecision.HandOver _ -> new GroupStatus(id, true, group.epoch(), "");
             case FailoverDecision.NoSafeMember(_, String reason) -> new GroupStatus(id, false, group.epoch(), explained(group, reason));
             case FailoverDecision.Disputed(_, String reason) -> new GroupStatus(id, false, group.epoch(), explained(group, reason));
-            case FailoverDecision.Promote(_, MemberImage candidate, _, _, _, _) ->
-                new GroupStatus(id, false, group.epoch(), promoting(candidate, leading));
+            case FailoverDecision.Promote promote ->
+                new GroupStatus(id, false, group.epoch(), promoting(promote.candidate(), leading));
             case null -> new GroupStatus(id, false, group.epoch(), explained(group, group.primary() + " has not answered yet"));
         };
     }

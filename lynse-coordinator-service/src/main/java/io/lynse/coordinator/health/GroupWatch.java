@@ -35,8 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupWatch {
 
-    /** @param fast whether a refused connection, or what others complain of, is looked at sooner than after an interval */
-    public record Settings(Duration interval, boolean fast) {}
+    /**
+     * @param fast           whether a refused connection, or what others complain of, is looked at sooner than after an interval
+     * @param requireWitness whether a restarted member is promoted only after another in-sync member has reported
+     */
+    public record Settings(Duration interval, boolean fast, boolean requireWitness) {
+        public Settings(Duration interval, boolean fast) {
+            this(interval, fast, true);
+        }
+    }
 
     public sealed interface Event {
         /** Time has passed, or the image or the lease has changed. */
@@ -123,7 +130,9 @@ public final class GroupWatch {
             }
             case Event.Probed(String uri, Sighting sighting) -> {
                 probed(uri, sighting, lease.orElse(null), now, out);
-                if (lease.isEmpty() && sighting instanceof Sighting.Met(NodeId node, _) && isStranger(group, uri, node)) out.add(new Action.TellLeader(uri, node));
+                if (lease.isEmpty() && sighting instanceof Sighting.Met met && met.mayJoin() && isStranger(group, uri, met.node())) {
+                    out.add(new Action.TellLeader(uri, met.node()));
+                }
             }
             case Event.Settled() -> proposing = false;
             case Event.Asked(String by, List<String> uris) -> {
@@ -230,7 +239,7 @@ public final class GroupWatch {
             Sighting.Met met = member.equals(group.primary()) ? primary.lastMet() : watched(member).met();
             if (met != null && member.is(met.node())) reports.put(member, met.report());
         }
-        return FailoverPolicy.decide(group, reports);
+        return FailoverPolicy.decide(group, reports, settings.requireWitness());
     }
 
     private void act(ShardGroupImage group, long now, List<Action> out) {
@@ -248,7 +257,7 @@ public final class GroupWatch {
         }
         for (String uri : toBind(group)) {
             Sighting.Met met = Objects.requireNonNull(members.get(uri)).met();
-            if (met != null) bind(group, uri, met.node(), now, out);
+            if (met != null && met.mayJoin()) bind(group, uri, met.node(), now, out);
         }
     }
 

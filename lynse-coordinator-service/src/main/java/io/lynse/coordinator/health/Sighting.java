@@ -6,8 +6,11 @@ import io.lynse.model.NodeId;
 /** What one probe of one member's address brought, as far as the failover needs it. */
 public sealed interface Sighting {
 
-    /** @param node who answers there, member or not */
-    record Met(NodeId node, MemberReport report) implements Sighting {}
+    /**
+     * @param node    who answers there, member or not
+     * @param mayJoin false if the node's data directory belongs to another shard group
+     */
+    record Met(NodeId node, MemberReport report, boolean mayJoin) implements Sighting {}
 
     /** Somebody answers, and cannot be talked to: a wrong key, another version, a closed gRPC port. Never a reason to promote another. */
     record Odd(String reason) implements Sighting {}

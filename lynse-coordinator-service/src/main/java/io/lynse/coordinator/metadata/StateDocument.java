@@ -15,6 +15,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
 import io.lynse.model.Epoch;
 import io.lynse.model.IndexMode;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's image as a JSON document (wire contract 8.3), as it lies on disk and as {@code /cluster_info} shows it. Beyond the
- * contract's keys: {@code cluster_id}, {@code next_collection_id}; per group {@code primary_node_id}, {@code version}, per replica
+ * contract's keys: {@code cluster_id}, {@code next_collection_id}; per group {@code primary_node_id}, {@code version}, {@code floor_lsn}, per replica
  * {@code node_id}; per collection {@code collection_id}, {@code index_parameters}. Maps are sorted by key.
  */
 public final class StateDocument {
@@ -111,6 +112,7 @@ public final class StateDocument {
         out.put("primary_node_id", nodeId(group.primary()));
         out.put("primary_epoch", group.epoch().value());
         out.put("version", group.version());
+        out.put("floor_lsn", group.floor().value());
         var replicas = new ArrayList<Map<String, @Nullable Object>>();
         for (ReplicaImage replica : group.replicas()) {
             var entry = new TreeMap<String, @Nullable Object>();
@@ -162,7 +164,8 @@ public final class StateDocument {
                 member(entry.get("primary"), entry.get("primary_node_id")),
                 new Epoch(entry.get("primary_epoch").required("expected a whole number").integer(0L)),
                 entry.get("version").integer(1L),
-                entry.get("replicas").elements().stream().map(StateDocument::replica).toList());
+                entry.get("replicas").elements().stream().map(StateDocument::replica).toList(),
+                new Lsn(entry.get("floor_lsn").integer(0L)));
     }
 
     private static ReplicaImage replica(Json entry) {

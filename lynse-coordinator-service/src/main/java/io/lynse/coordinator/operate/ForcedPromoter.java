@@ -90,7 +90,7 @@ public final class ForcedPromoter {
 
     private static String loss(ShardGroupImage group, MemberImage candidate, NodeReport report) {
         String what = group.activeMembers().contains(candidate)
-                ? "it is active, so it has every acknowledged write, but not those which the others acknowledge before they hear of this"
+                ? "it is active, so it has every acknowledged write unless its data directory is an old copy, but not those which the others acknowledge before they hear of this"
                 : "it missed acknowledged writes: all that it lacks beyond LSN " + report.lastLsn() + " is lost for good, and so is what the others acknowledge before they hear of this";
         if (report.copy() != CopyState.WHOLE) {
             what += ". Its copy is damaged (" + report.trouble() + "), and no member with a whole one answers: rows may be missing or wrong, too, and it fills no replica until a whole member is back";

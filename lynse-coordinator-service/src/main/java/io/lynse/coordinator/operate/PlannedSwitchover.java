@@ -63,7 +63,7 @@ public final class PlannedSwitchover {
         List<MemberImage> asked = wanted != null ? List.of(wanted) : group.activeMembers();
         Promote next = FailoverPolicy.heir(group, reports(group, asked, deadline), PromotionCause.SWITCHOVER)
                 .orElseThrow(() -> Groups.conflict(wanted != null
-                        ? wanted + " cannot lead shard group " + id + " now: it does not answer, is being stopped, its disk is full or hangs, or its copy is damaged"
+                        ? wanted + " cannot lead shard group " + id + " now: it does not answer, is being stopped, has not caught up since its restart, its disk is full or hangs, or its copy is damaged"
                         : "shard group " + id + " has no other active member that could lead it now"));
         return switchover.run(group, next, lease, deadline);
     }

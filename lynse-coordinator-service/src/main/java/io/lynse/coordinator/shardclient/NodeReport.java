@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param compared     null: it leads nobody
  * @param unreached    why other members of its group are not reached from there, by their addresses
  * @param staleCalls   that it has refused since its start, because their caller knew an earlier primary only
+ * @param lastEpoch    the epoch of its last log entry; none if the log is empty or the node's version does not report it
+ * @param unverified   since it started, the node has neither led nor caught up with a primary
  */
 public record NodeReport(
         NodeId nodeId,
@@ -56,7 +58,9 @@ public record NodeReport(
         @Nullable FilesTaken files,
         @Nullable ComparedRows compared,
         Map<String, String> unreached,
-        long staleCalls) {
+        long staleCalls,
+        Epoch lastEpoch,
+        boolean unverified) {
 
     public NodeReport {
         unreached = Map.copyOf(unreached);
@@ -86,6 +90,8 @@ public record NodeReport(
                 reply.hasFiles() ? FilesTaken.of(reply.getFiles()) : null,
                 reply.hasCompared() ? ComparedRows.of(reply.getCompared()) : null,
                 reply.getUnreachedList().stream().collect(Collectors.toMap(Unreached::getUri, Unreached::getReason, (_, later) -> later)),
-                reply.getStaleCalls());
+                reply.getStaleCalls(),
+                new Epoch(reply.getLastEpoch()),
+                reply.getUnverified());
     }
 }

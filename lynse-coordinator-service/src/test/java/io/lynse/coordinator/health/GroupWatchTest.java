@@ -61,7 +61,7 @@ class GroupWatchTest {
             assertThat(watch.decision()).isEqualTo(new Keep(A));
             if (at < 1050) probed(A, REFUSED, at + 1, LEADS);
         }
-        assertThat(probed(A, REFUSED, 1051, LEADS)).contains(new Action.Lead(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT)));
+        assertThat(probed(A, REFUSED, 1051, LEADS)).contains(new Action.Lead(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)));
     }
 
     @Test
@@ -147,7 +147,7 @@ class GroupWatchTest {
         calm(watch, LEADS);
         tick(1000, LEADS);
         var stopping = met("node-a", new MemberReport(true, new Epoch(7), new Epoch(7), new Lsn(41), false, CopyState.WHOLE, true, ""));
-        var next = new Promote(group.id(), B, new Epoch(7), new Epoch(7), true, PromotionCause.STOPPED);
+        var next = new Promote(group.id(), B, new Epoch(7), new Epoch(7), true, PromotionCause.STOPPED, Lsn.NONE);
         assertThat(probed(A, stopping, 1001, LEADS)).contains(new Action.SwitchOver(next));
         assertThat(watch.decision()).isEqualTo(new HandOver(next));
         assertThat(tick(1500, LEADS)).as("one at a time").doesNotContain(new Action.SwitchOver(next));
@@ -230,7 +230,7 @@ class GroupWatchTest {
     void anotherNodeAtThePrimarysAddressIsNotThePrimary() {
         tick(0, LEADS);
         probed(A, met("node-x", hearingReport()), 1, LEADS);
-        assertThat(probed(B, missing(), 2, LEADS)).containsExactly(new Action.Lead(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT)));
+        assertThat(probed(B, missing(), 2, LEADS)).containsExactly(new Action.Lead(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)));
     }
 
     @Test
@@ -264,7 +264,7 @@ class GroupWatchTest {
         watch.on(stranger, three, FOLLOWS, at(1));
         watch.on(new Event.Probed(A.uri(), met("node-x", hearingReport())), three, FOLLOWS, at(1));
         watch.on(new Event.Probed(B.uri(), missing()), three, FOLLOWS, at(1));
-        assertThat(watch.on(new Event.Tick(), three, LEADS, at(2))).containsExactly(new Action.Lead(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT)));
+        assertThat(watch.on(new Event.Tick(), three, LEADS, at(2))).containsExactly(new Action.Lead(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)));
     }
 
     @Test
@@ -336,7 +336,7 @@ class GroupWatchTest {
     }
 
     private static Sighting met(String node, MemberReport report) {
-        return new Sighting.Met(new NodeId(node), report);
+        return new Sighting.Met(new NodeId(node), report, true);
     }
 
     private static long at(long millis) {

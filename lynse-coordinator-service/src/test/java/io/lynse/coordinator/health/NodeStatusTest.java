@@ -9,6 +9,7 @@ import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
+import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class NodeStatusTest {
 
+    static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final MemberImage KNOWN = new MemberImage("http://a:1", new NodeId("node-a"));
     static final MemberImage NEW = new MemberImage("http://a:1", null);
 
@@ -27,6 +29,7 @@ class NodeStatusTest {
             arguments("a node met for the first time", NEW, answer("node-x", "c1", 7, ""), "healthy", ""),
             arguments("a node that has seen a later epoch joins once it is promoted above it", NEW, answer("node-x", "", 9, "it has not adopted a view"), "healthy", "it has not adopted a view"),
             arguments("a node of another cluster", KNOWN, answer("node-a", "c2", 7, ""), "other_cluster", "it belongs to cluster c2, this is c1"),
+            arguments("a disk of another shard group", NEW, answer("node-b", "c1", "sg1", 7, ""), "other_group", "its data directory belongs to shard group sg1, not to sg0"),
             arguments("a wiped disk", KNOWN, answer("node-b", "c1", 7, ""), "other_node", "node node-b answers at its address, the cluster waits for node node-a"),
             arguments("a node with data of its own", NEW, answer("node-x", "", 1, "this node holds collections of its own"), "not_joined", "this node holds collections of its own"),
             arguments("a wrong key", KNOWN, new ProbeResult.Refused("wrong_key", "it refuses"), "wrong_key", "it refuses"),
@@ -35,7 +38,7 @@ class NodeStatusTest {
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
     void judges(String when, MemberImage member, ProbeResult result, String state, String reason) {
-        NodeStatus status = NodeStatus.of(member, result, false, "c1", new Epoch(7));
+        NodeStatus status = NodeStatus.of(member, result, false, "c1", SG0, new Epoch(7));
         assertThat(status.state()).isEqualTo(state);
         assertThat(status.reason()).startsWith(reason);
     }
@@ -43,8 +46,8 @@ class NodeStatusTest {
     @Test
     void silenceIsSuspectUntilTheBreakerOpens() {
         var silent = new ProbeResult.Silent("refused");
-        assertThat(NodeStatus.of(KNOWN, silent, false, "c1", new Epoch(7)).state()).isEqualTo("suspect");
-        assertThat(NodeStatus.of(KNOWN, silent, true, "c1", new Epoch(7)).state()).isEqualTo("unhealthy");
+        assertThat(NodeStatus.of(KNOWN, silent, false, "c1", SG0, new Epoch(7)).state()).isEqualTo("suspect");
+        assertThat(NodeStatus.of(KNOWN, silent, true, "c1", SG0, new Epoch(7)).state()).isEqualTo("unhealthy");
     }
 
     @Test
@@ -56,11 +59,15 @@ class NodeStatusTest {
     }
 
     private static boolean isDisplaced(MemberImage member, String node, String cluster) {
-        return NodeStatus.of(member, answer(node, cluster, 7, ""), false, "c1", new Epoch(7)).isDisplaced();
+        return NodeStatus.of(member, answer(node, cluster, 7, ""), false, "c1", SG0, new Epoch(7)).isDisplaced();
     }
 
     private static ProbeResult answer(String node, String cluster, long seen, String trouble) {
+        return answer(node, cluster, "", seen, trouble);
+    }
+
+    private static ProbeResult answer(String node, String cluster, String group, long seen, String trouble) {
         return new ProbeResult.Answered(new NodeReport(
-                new NodeId(node), "1", cluster, "", new Epoch(seen), Epoch.NONE, false, "primary", Lsn.NONE, Lsn.NONE, 0, 0, CopyState.WHOLE, Duration.ZERO, false, false, Duration.ZERO, false, trouble, null, null, Map.of(), 0), "");
+                new NodeId(node), "1", cluster, group, new Epoch(seen), Epoch.NONE, false, "primary", Lsn.NONE, Lsn.NONE, 0, 0, CopyState.WHOLE, Duration.ZERO, false, false, Duration.ZERO, false, trouble, null, null, Map.of(), 0, Epoch.NONE, false), "");
     }
 }

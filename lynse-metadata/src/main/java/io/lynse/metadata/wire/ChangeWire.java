@@ -3,6 +3,7 @@ package io.lynse.metadata.wire;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.wire.v1.MetadataChange;
@@ -47,12 +48,14 @@ public final class ChangeWire {
             case MetadataRecord.MinActiveMembersSet(int least) -> out.setMinActiveMembersSet(least);
             case MetadataRecord.NodeBound(var group, var uri, var node) ->
                 out.getNodeBoundBuilder().setGroup(group.value()).setUri(uri).setNodeId(node.value());
-            case MetadataRecord.PrimaryPromoted(var group, var primary, var epoch, var others) -> {
+            case MetadataRecord.PrimaryPromoted(var group, var primary, var epoch, var others, var floor) -> {
                 var promoted = out.getPrimaryPromotedBuilder().setGroup(group.value()).setPrimary(ImageWire.member(primary)).setEpoch(epoch.value());
+                promoted.setFloorLsn(floor.value());
                 others.forEach(replica -> promoted.addOthers(ImageWire.replica(replica)));
             }
-            case MetadataRecord.ReplicaMarked(var group, var member, var state) ->
-                out.getReplicaMarkedBuilder().setGroup(group.value()).setMember(ImageWire.member(member)).setState(ImageWire.state(state));
+            case MetadataRecord.ReplicaMarked(var group, var member, var state, var floor) ->
+                out.getReplicaMarkedBuilder().setGroup(group.value()).setMember(ImageWire.member(member)).setState(ImageWire.state(state))
+                        .setFloorLsn(floor.value());
             case MetadataRecord.LeaseChanged(var lease) -> out.setLeaseChanged(ImageWire.lease(lease));
             case MetadataRecord.CoordinatorAnnounced(var coordinator) -> out.setCoordinatorAnnounced(ImageWire.coordinator(coordinator));
             case MetadataRecord.CoordinatorRetired(var process) -> out.setCoordinatorRetired(ImageWire.holder(process));
@@ -91,12 +94,13 @@ public final class ChangeWire {
                 var promoted = message.getPrimaryPromoted();
                 yield new MetadataRecord.PrimaryPromoted(
                         new ShardGroupId(promoted.getGroup()), ImageWire.member(promoted.getPrimary()), new Epoch(promoted.getEpoch()),
-                        promoted.getOthersList().stream().map(ImageWire::replica).toList());
+                        promoted.getOthersList().stream().map(ImageWire::replica).toList(), new Lsn(promoted.getFloorLsn()));
             }
             case REPLICA_MARKED -> {
                 var marked = message.getReplicaMarked();
                 yield new MetadataRecord.ReplicaMarked(
-                        new ShardGroupId(marked.getGroup()), ImageWire.member(marked.getMember()), ImageWire.state(marked.getState()));
+                        new ShardGroupId(marked.getGroup()), ImageWire.member(marked.getMember()), ImageWire.state(marked.getState()),
+                        new Lsn(marked.getFloorLsn()));
             }
             case LEASE_CHANGED -> new MetadataRecord.LeaseChanged(ImageWire.lease(message.getLeaseChanged()));
             case COORDINATOR_ANNOUNCED -> new MetadataRecord.CoordinatorAnnounced(ImageWire.coordinator(message.getCoordinatorAnnounced()));

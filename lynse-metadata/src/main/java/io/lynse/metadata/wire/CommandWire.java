@@ -7,6 +7,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.wire.Wire;
@@ -52,11 +53,13 @@ public final class CommandWire {
                 out.getMoveMemberBuilder().setMember(promote(group, member, expected, seen)).setUri(uri);
             case Command.SetMinActiveMembers(int least) -> out.setSetMinActiveMembers(least);
             case Command.BindNode(var group, var uri, var node) -> out.getBindNodeBuilder().setGroup(group.value()).setUri(uri).setNodeId(node.value());
-            case Command.Promote(var group, var candidate, var expected, var seen) -> out.setPromote(promote(group, candidate, expected, seen));
+            case Command.Promote(var group, var candidate, var expected, var seen, var committed) ->
+                out.setPromote(promote(group, candidate, expected, seen).toBuilder().setCommittedLsn(committed.value()));
             case Command.SwitchOver(var group, var candidate, var expected, var seen) -> out.setSwitchOver(promote(group, candidate, expected, seen));
             case Command.ForcePromote(var group, var candidate, var expected, var seen) -> out.setForcePromote(promote(group, candidate, expected, seen));
             case Command.MarkActive(var group, var member, var epoch, long version) -> out.setMarkActive(mark(group, member, epoch, version));
-            case Command.MarkStale(var group, var member, var epoch, long version) -> out.setMarkStale(mark(group, member, epoch, version));
+            case Command.MarkStale(var group, var member, var epoch, long version, var committed) ->
+                out.setMarkStale(mark(group, member, epoch, version).toBuilder().setCommittedLsn(committed.value()));
             case Command.AcquireLease(var holder, var seen, long renewals) ->
                 out.getAcquireLeaseBuilder().setHolder(ImageWire.holder(holder)).setSeenEpoch(seen.value()).setRenewalsSeen(renewals);
             case Command.RenewLease(var holder, var epoch) -> out.getRenewLeaseBuilder().setHolder(ImageWire.holder(holder)).setEpoch(epoch.value());
@@ -98,11 +101,13 @@ public final class CommandWire {
                 var bind = message.getBindNode();
                 yield new Command.BindNode(new ShardGroupId(bind.getGroup()), bind.getUri(), new NodeId(bind.getNodeId()));
             }
-            case PROMOTE -> promotion(message.getPromote(), Command.Promote::new);
+            case PROMOTE -> promotion(message.getPromote(), (group, candidate, expected, seen) ->
+                    new Command.Promote(group, candidate, expected, seen, new Lsn(message.getPromote().getCommittedLsn())));
             case SWITCH_OVER -> promotion(message.getSwitchOver(), Command.SwitchOver::new);
             case FORCE_PROMOTE -> promotion(message.getForcePromote(), Command.ForcePromote::new);
             case MARK_ACTIVE -> marking(message.getMarkActive(), Command.MarkActive::new);
-            case MARK_STALE -> marking(message.getMarkStale(), Command.MarkStale::new);
+            case MARK_STALE -> marking(message.getMarkStale(), (group, member, epoch, version) ->
+                    new Command.MarkStale(group, member, epoch, version, new Lsn(message.getMarkStale().getCommittedLsn())));
             case ACQUIRE_LEASE -> {
                 var acquire = message.getAcquireLease();
                 yield new Command.AcquireLease(ImageWire.holder(acquire.getHolder()), new LeaseEpoch(acquire.getSeenEpoch()), acquire.getRenewalsSeen());

@@ -16,6 +16,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Epoch;
 import io.lynse.model.IndexMode;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.wire.Wire;
@@ -146,7 +147,8 @@ public final class ImageWire {
                 .setGroup(group.id().value())
                 .setPrimary(member(group.primary()))
                 .setEpoch(group.epoch().value())
-                .setVersion(group.version());
+                .setVersion(group.version())
+                .setFloorLsn(group.floor().value());
         group.replicas().forEach(replica -> out.addReplicas(replica(replica)));
         return out.build();
     }
@@ -157,7 +159,8 @@ public final class ImageWire {
                 member(message.getPrimary()),
                 new Epoch(message.getEpoch()),
                 message.getVersion(),
-                message.getReplicasList().stream().map(ImageWire::replica).toList());
+                message.getReplicasList().stream().map(ImageWire::replica).toList(),
+                new Lsn(message.getFloorLsn()));
     }
 
     static MetadataReplica replica(ReplicaImage replica) {

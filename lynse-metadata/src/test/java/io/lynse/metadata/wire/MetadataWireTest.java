@@ -24,6 +24,7 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.Epoch;
 import io.lynse.model.IndexMode;
+import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.wire.v1.MetadataBuckets;
@@ -81,7 +82,8 @@ class MetadataWireTest {
             new Command.SwitchOver(SG0, A, new Epoch(7), new Epoch(9)),
             new Command.ForcePromote(SG0, UNSEEN, new Epoch(7), new Epoch(9)),
             new Command.MarkActive(SG0, A, new Epoch(7), 12),
-            new Command.MarkStale(SG0, UNSEEN, new Epoch(7), 12),
+            new Command.MarkStale(SG0, UNSEEN, new Epoch(7), 12, new Lsn(43)),
+            new Command.Promote(SG0, A, new Epoch(7), new Epoch(8), new Lsn(44)),
             new Command.AcquireLease(HOLDER, LEASE, 3),
             new Command.RenewLease(HOLDER, LEASE),
             new Command.ReleaseLease(HOLDER, LEASE),
@@ -105,8 +107,8 @@ class MetadataWireTest {
             new MetadataRecord.ReplicasChanged(SG0, List.of()),
             new MetadataRecord.MinActiveMembersSet(2),
             new MetadataRecord.NodeBound(SG0, "http://a:1", new NodeId("node-a")),
-            new MetadataRecord.PrimaryPromoted(SG0, A, new Epoch(10), List.of(new ReplicaImage(UNSEEN, ReplicaState.SYNCING))),
-            new MetadataRecord.ReplicaMarked(SG0, A, ReplicaState.STALE),
+            new MetadataRecord.PrimaryPromoted(SG0, A, new Epoch(10), List.of(new ReplicaImage(UNSEEN, ReplicaState.SYNCING)), new Lsn(41)),
+            new MetadataRecord.ReplicaMarked(SG0, A, ReplicaState.STALE, new Lsn(42)),
             new MetadataRecord.LeaseChanged(new LeaseImage(LEASE, HOLDER, 3)),
             new MetadataRecord.LeaseChanged(LeaseImage.NONE),
             new MetadataRecord.CoordinatorAnnounced(COORDINATOR),
@@ -177,6 +179,6 @@ class MetadataWireTest {
     }
 
     private static ShardGroupImage group(ShardGroupId id) {
-        return new ShardGroupImage(id, A, new Epoch(7), 3, List.of(new ReplicaImage(UNSEEN, ReplicaState.STALE)));
+        return new ShardGroupImage(id, A, new Epoch(7), 3, List.of(new ReplicaImage(UNSEEN, ReplicaState.STALE)), new Lsn(45));
     }
 }

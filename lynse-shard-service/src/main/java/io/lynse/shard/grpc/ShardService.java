@@ -247,6 +247,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                     .setRole(report.role().text())
                     .setLastLsn(engine.lastLsn().value())
                     .setCommittedLsn(engine.appliedLsn().value())
+                    .setLastEpoch(report.lastEpoch().value())
+                    .setUnverified(report.unverified())
                     .setLargestStamp(engine.largestStamp())
                     .setLargestCollectionId(engine.largestCollectionId())
                     .setCopy(report.copy().text())

@@ -17,6 +17,7 @@ final class Copies {
 
     private final Fence fence;
     private final MemberLog log;
+    private final Lsn inherited;
     private final OutStreams streams;
     private final Proposals proposals;
     private final Comparisons comparisons;
@@ -27,6 +28,7 @@ final class Copies {
     Copies(Fence fence, MemberLog log, OutStreams streams, Proposals proposals, Comparisons comparisons, ShardGroupImage promotion) {
         this.fence = fence;
         this.log = log;
+        inherited = log.last();
         this.streams = streams;
         this.proposals = proposals;
         this.comparisons = comparisons;
@@ -79,7 +81,7 @@ final class Copies {
             replace(stream, now, out);
         } else {
             stream.accept(keep, now);
-            out.send(stream.member(), new Accept(fence, stream.number(), keep));
+            out.send(stream.member(), new Accept(fence, stream.number(), keep, inherited));
         }
     }
 

@@ -41,6 +41,7 @@ final class Following {
 
     private Phase phase = Phase.REPORTED;
     private Lsn announced = Lsn.NONE; // committed, as the primary says
+    private Lsn inherited = Lsn.NONE; // end of the primary's log when its epoch began
     private boolean heldBack;
     private int frames; // of the next entry, here already
     private @Nullable Lsn missing; // the entry that was asked for, and how many of its frames were here
@@ -82,6 +83,14 @@ final class Following {
         return phase == Phase.RUNNING;
     }
 
+    /**
+     * Returns whether the primary has accepted this log, and the log holds every entry of earlier epochs. The primary
+     * accepts an in-sync member only if it has every entry committed in this epoch.
+     */
+    boolean hasCaughtUp() {
+        return phase == Phase.RUNNING && log.durable().compareTo(inherited) >= 0;
+    }
+
     boolean takesFiles() {
         return phase == Phase.TAKING_FILES;
     }
@@ -93,7 +102,10 @@ final class Following {
     void received(ReplicationMessage message, long now, Effects out) {
         refused = false;
         switch (message) {
-            case Accept(_, long number, Lsn keep) when number == stream && phase == Phase.REPORTED -> accepted(keep, out);
+            case Accept(_, long number, Lsn keep, Lsn end) when number == stream && phase == Phase.REPORTED -> {
+                inherited = end;
+                accepted(keep, out);
+            }
             case ReplicationMessage.TakeFiles(_, long number) when number == stream && (phase == Phase.REPORTED || phase == Phase.GONE) -> {
                 phase = Phase.TAKING_FILES;
                 toldAt = now;

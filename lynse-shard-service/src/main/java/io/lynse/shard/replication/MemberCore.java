@@ -38,6 +38,8 @@ public final class MemberCore {
     private @Nullable String failure;
     private CopyState copy = CopyState.WHOLE;
     private String damage = "";
+    private boolean verified; // this process has led, or has caught up with a primary
+    private boolean awaitsFirstView; // the member was restarted, and no coordinator has probed it since
     private long askedToReadAt;
     private long knockedAt;
     private long heardAt; // the primary of the newest epoch, or since when it could have been heard
@@ -51,6 +53,7 @@ public final class MemberCore {
         this.settings = settings;
         this.log = new MemberLog(found, settings.rememberedLsns());
         this.now = Situation.started(self, stored);
+        this.awaitsFirstView = stored.place() != null;
         this.heardAt = nanos;
         this.knockedAt = nanos;
     }
@@ -115,6 +118,7 @@ public final class MemberCore {
         MemberImage successor = primary == null ? null : primary.successor();
         // Lost, not damaged: it must not lead again while that member is away, for what it lacks was acknowledged.
         if (successor != null) damaged(CopyState.LOST, "it is an older copy of this node's disk: " + successor + " has applied what it lacks", out);
+        verified |= primary != null || (following != null && following.hasCaughtUp());
         return out.all();
     }
 
@@ -133,6 +137,7 @@ public final class MemberCore {
                 log.history().lastEpoch(),
                 log.last(),
                 log.applied(),
+                !verified,
                 primary != null ? Duration.ZERO : Duration.ofNanos(nanos - heardAt),
                 following != null && following.refused(),
                 primary != null && primary.handedOver(),
@@ -309,9 +314,14 @@ public final class MemberCore {
 
     private void view(GroupView view, String uri, long nanos, Effects out) {
         switch (MembershipPolicy.onView(now, view, uri, holdsUnknown())) {
-            case ViewDecision.Keep() -> {}
+            case ViewDecision.Keep() -> awaitsFirstView = false;
             case ViewDecision.Refuse(var reason) -> out.add(new Effect.Note("view refused: " + reason, null));
-            case ViewDecision.Adopt(var next) -> adopt(next, view, nanos, out);
+            case ViewDecision.Adopt(var next) -> {
+                // A promotion in the first view was decided before this process started. If the disk is an old copy, the
+                // member may have led that epoch already. It waits for a new promotion, which checks its log.
+                adopt(awaitsFirstView ? new Situation(next.self(), next.standing(), Epoch.NONE) : next, view, nanos, out);
+                awaitsFirstView = false;
+            }
         }
     }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastEpoch  epoch of its last entry
  * @param last       end of its log
  * @param applied    everything up to here is applied
+ * @param unverified since it started, the member has neither led nor caught up with a primary, so its disk may be an old copy
  * @param silence    since it last heard the primary of its epoch; of a primary: zero. Since its start, if it never heard it
  * @param refused    whether that primary's machine has refused a connection since: no process listens there
  * @param handedOver a switchover may take place now: all is committed, and nothing more is taken
@@ -32,6 +33,7 @@ public record MemberReport(
         Epoch lastEpoch,
         Lsn last,
         Lsn applied,
+        boolean unverified,
         Duration silence,
         boolean refused,
         boolean handedOver,
@@ -42,6 +44,6 @@ public record MemberReport(
 
     /** The same, of a copy that lacks a part, and whether it counts as whole all the same. */
     public MemberReport lacking(String what, CopyState copy) {
-        return new MemberReport(role, leads, seen, led, lastEpoch, last, applied, silence, refused, handedOver, copy, divergence, agreed, what);
+        return new MemberReport(role, leads, seen, led, lastEpoch, last, applied, unverified, silence, refused, handedOver, copy, divergence, agreed, what);
     }
 }

@@ -27,6 +27,7 @@ final class OutStream {
     private Lsn next = Lsn.NONE;
     private int frames;
     private long heardAt; // any answer on this stream
+    private long answeredAt; // the last message from the member, on any stream
     private boolean refused; // a connection, and nothing was heard since
     private long movedAt; // progress, or the moment from which progress was due
     private @Nullable Lsn shippedFrom; // on this stream, the last time
@@ -36,6 +37,7 @@ final class OutStream {
         this.member = member;
         greet(number, now);
         movedAt = now;
+        answeredAt = now;
     }
 
     /** A new stream, which voids the one before. What the member acknowledged stays true: it is on its disk, reconciled. */
@@ -84,6 +86,10 @@ final class OutStream {
 
     long heardAt() {
         return heardAt;
+    }
+
+    long answeredAt() {
+        return answeredAt;
     }
 
     long movedAt() {
@@ -139,6 +145,7 @@ final class OutStream {
 
     void heard(long now) {
         heardAt = now;
+        answeredAt = now;
         refused = false;
     }
 

@@ -26,6 +26,9 @@ final class Primary {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+    /** After this many replication timeouts without an answer, a replica is marked stale even in an idle group. */
+    private static final int IDLE_TIMEOUTS = 3;
+
     private final ReplicationSettings settings;
     private final boolean mirrors;
     private final MemberImage self;
@@ -60,6 +63,7 @@ final class Primary {
         committed = log.ordered();
         reads = new PrimaryReads(fence, inherited);
         proposals = new Proposals(settings, durability, self, promotion);
+        proposals.committed(committed);
         streams = new OutStreams(settings, self, fence);
         comparisons = new Comparisons(settings, self, fence, sums, now);
         joining = new Joining(settings, inherited, now);
@@ -314,6 +318,7 @@ final class Primary {
         everywhere = joining.bound(everywhere);
         if (everywhere.compareTo(committed) <= 0) return;
         committed = everywhere;
+        proposals.committed(committed);
         if (log.order(committed)) out.add(new Effect.Apply(committed));
         streams.tell(committed, out);
     }
@@ -344,6 +349,8 @@ final class Primary {
             OutStream stream = streams.to(member);
             if (stream == null || member.equals(copies.better())) continue;
             if (owes(stream, now) || reads.hasWaitedFor(member, readPatience(), now)) return member;
+            // A dead replica left in the in-sync set would keep a restarted primary waiting for it as a witness.
+            if (now - stream.answeredAt() >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) return member;
         }
         return null;
     }

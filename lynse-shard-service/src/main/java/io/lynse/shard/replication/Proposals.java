@@ -5,6 +5,7 @@ import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -23,6 +24,7 @@ final class Proposals {
 
     private int minActiveMembers; // as the newest view has it
     private ActiveSet set;
+    private Lsn floor = Lsn.NONE; // sent with every MarkStale
     private long askedAt;
     private boolean wantsToRead; // the metadata's set may be another one, though nothing was proposed
     private long hinted; // the highest version that a view showed: a read that was under way may still answer with the one before
@@ -38,6 +40,11 @@ final class Proposals {
 
     ActiveSet set() {
         return set;
+    }
+
+    /** Records an LSN that every in-sync member has on disk. */
+    void committed(Lsn lsn) {
+        floor = lsn;
     }
 
     int minActiveMembers() {
@@ -120,7 +127,7 @@ final class Proposals {
         set = set.asking(change);
         out.add(new Effect.Propose(change.active()
                 ? new Command.MarkActive(group, change.member(), epoch, set.version())
-                : new Command.MarkStale(group, change.member(), epoch, set.version())));
+                : new Command.MarkStale(group, change.member(), epoch, set.version(), floor)));
         if (isNews) out.add(new Effect.Note(change.active() ? "replica is level, asks to mark it active" : "asks to mark a replica stale", change.member()));
     }
 }

@@ -28,8 +28,12 @@ public sealed interface ReplicationMessage {
     /** What the follower's log is. Its seen epoch is on disk. @param applied or about to be: can never be cut */
     record Report(Fence fence, long stream, EpochHistory history, Lsn applied) implements ReplicationMessage {}
 
-    /** The follower keeps its log up to {@code keep} and goes on from there. */
-    record Accept(Fence fence, long stream, Lsn keep) implements ReplicationMessage {}
+    /**
+     * The follower keeps its log up to {@code keep} and goes on from there.
+     *
+     * @param inherited the end of the primary's log when its epoch began
+     */
+    record Accept(Fence fence, long stream, Lsn keep, Lsn inherited) implements ReplicationMessage {}
 
     /** The log does not reach back far enough, or the follower applied what the primary never had: it takes files instead. */
     record TakeFiles(Fence fence, long stream) implements ReplicationMessage {}

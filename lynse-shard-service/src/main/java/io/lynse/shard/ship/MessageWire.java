@@ -60,7 +60,9 @@ final class MessageWire {
                 for (EpochEnd end : history.ends()) report.addHistoryBuilder().setEpoch(end.epoch().value()).setLastLsn(end.last().value());
                 yield out.build();
             }
-            case Accept(_, long stream, var keep) -> out.setStream(stream).setAccept(MemberMessage.Accept.newBuilder().setKeep(keep.value())).build();
+            case Accept(_, long stream, var keep, var inherited) -> out.setStream(stream)
+                    .setAccept(MemberMessage.Accept.newBuilder().setKeep(keep.value()).setInherited(inherited.value()))
+                    .build();
             case TakeFiles(_, long stream) -> out.setStream(stream).setTakeFiles(MemberMessage.TakeFiles.getDefaultInstance()).build();
             case Frame frame -> out.setStream(frame.stream()).setFrame(frame(frame)).build();
             case Gap(_, long stream, var next) -> out.setStream(stream).setGap(MemberMessage.Gap.newBuilder().setNext(next.value())).build();
@@ -92,7 +94,7 @@ final class MessageWire {
         return switch (message.getWhatCase()) {
             case HELLO -> new Hello(fence, stream, member(message.getHello().getToUri(), message.getHello().getToNodeId()));
             case REPORT -> new Report(fence, stream, history(message.getReport()), new Lsn(message.getReport().getApplied()));
-            case ACCEPT -> new Accept(fence, stream, new Lsn(message.getAccept().getKeep()));
+            case ACCEPT -> new Accept(fence, stream, new Lsn(message.getAccept().getKeep()), new Lsn(message.getAccept().getInherited()));
             case TAKE_FILES -> new TakeFiles(fence, stream);
             case FRAME -> frame(fence, stream, message.getFrame());
             case GAP -> new Gap(fence, stream, new Lsn(message.getGap().getNext()));

@@ -35,7 +35,7 @@ record Newcomer(Engine engine, NodeMembership membership) {
         MembershipPolicy.Report told = membership.report();
         boolean lost = engine.quarantine() != null;
         return new MemberReport(
-                told.role(), false, standing.seen(), standing.led(), standing.led(), engine.lastLsn(), engine.appliedLsn(), Duration.ZERO, false, false,
+                told.role(), false, standing.seen(), standing.led(), standing.led(), engine.lastLsn(), engine.appliedLsn(), true, Duration.ZERO, false, false,
                 lost ? CopyState.LOST : CopyState.WHOLE, null, Lsn.NONE, lost ? String.valueOf(engine.quarantine()) : told.trouble());
     }
 }

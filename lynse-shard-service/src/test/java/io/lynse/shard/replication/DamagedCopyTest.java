@@ -43,7 +43,7 @@ class DamagedCopyTest extends OneMember {
         on(b, DAMAGED);
         assertThat(on(b, from(A, frame(1)))).isEmpty();
         assertThat(on(b, from(A, new Hello(F1, 2, B)))).containsExactly(new Effect.Send(A, new Damaged(F1, 2)));
-        assertThat(on(b, from(A, new Accept(F1, 2, Lsn.NONE)))).isEmpty();
+        assertThat(on(b, from(A, new Accept(F1, 2, Lsn.NONE, Lsn.NONE)))).isEmpty();
         assertThat(on(b, from(A, new TakeFiles(F1, 2)))).containsExactly(new Effect.FetchFiles(A, E1, 2));
         assertThat(on(b, new Event.FilesFetched(E1, 2, MemberLog.Found.NOTHING)))
                 .containsExactly(new Effect.InstallFiles(E1, 2), new Effect.Send(A, new Report(F1, 2, EpochHistory.EMPTY, Lsn.NONE)));
@@ -137,7 +137,7 @@ class DamagedCopyTest extends OneMember {
     void theStreamGoesOnBehindTheFiles() {
         MemberCore a = primary("stale");
         on(a, from(B, new Damaged(F1, 1)));
-        assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)))).containsExactly(new Effect.Send(B, new Accept(F1, 1, Lsn.NONE)));
+        assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)))).containsExactly(new Effect.Send(B, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)));
         assertThat(on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)))).contains(new Effect.Ship(B, F1, 1, lsn(1)));
     }
 

@@ -81,7 +81,7 @@ class MemberCoreTest extends OneMember {
     @Test
     void rule3aLevelReplicaIsCountedBeforeItIsProposed() {
         MemberCore a = primary("stale");
-        assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)))).contains(new Effect.Send(B, new Accept(F1, 1, Lsn.NONE)));
+        assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)))).contains(new Effect.Send(B, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)));
         assertThat(on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)))).contains(new Effect.Propose(new Command.MarkActive(GROUP, B, E1, 1)));
         on(a, write(1, W));
         assertThat(on(a, new Event.Forced(lsn(1)))).noneMatch(effect -> effect instanceof Effect.Apply);
@@ -160,7 +160,7 @@ class MemberCoreTest extends OneMember {
     void rule5aSecondCutOnOneStreamIsNotObeyed() {
         MemberCore b = follower();
         on(b, from(A, frame(1)));
-        assertThat(on(b, from(A, new Accept(F1, 1, Lsn.NONE)))).noneMatch(effect -> effect instanceof Effect.Truncate);
+        assertThat(on(b, from(A, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)))).noneMatch(effect -> effect instanceof Effect.Truncate);
     }
 
     @Test
@@ -294,7 +294,7 @@ class MemberCoreTest extends OneMember {
         on(b, new Event.Forced(lsn(1)));
         assertThat(on(b, from(A, new Commit(F1, 1, lsn(1))))).contains(new Effect.Apply(lsn(1)));
         assertThat(on(b, from(C, new Hello(F2, 1, B)))).contains(new Effect.Send(C, new Report(F2, 1, new EpochHistory(List.of(new EpochEnd(E1, lsn(1)))), lsn(1))));
-        assertThat(on(b, from(C, new Accept(F2, 1, Lsn.NONE)))).isEmpty();
+        assertThat(on(b, from(C, new Accept(F2, 1, Lsn.NONE, Lsn.NONE)))).isEmpty();
     }
 
     @Test
@@ -356,12 +356,13 @@ class MemberCoreTest extends OneMember {
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         assertThat(on(a, from(B, new Ack(F1, 1, lsn(1), lsn(2), 0)))).contains(new Effect.Apply(lsn(1)));
-        now += 3 * SECOND;
-        assertThat(on(a, new Event.Tick())).contains(new Effect.Send(B, new Hello(F1, 2, B)));
-        assertThat(on(a, from(B, new Report(F1, 2, EpochHistory.EMPTY, Lsn.NONE)))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, B, E1, 1)));
+        now += 2 * SECOND;
+        assertThat(on(a, new Event.Tick())).containsExactly(new Effect.StopShipping(B), new Effect.Send(B, new Hello(F1, 2, B)));
+        assertThat(on(a, from(B, new Report(F1, 2, EpochHistory.EMPTY, Lsn.NONE))))
+                .containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, B, E1, 1, lsn(1))));
         on(a, new Event.GroupRead(group(2, ReplicaState.STALE)));
         now += 3 * SECOND;
         assertThat(on(a, new Event.Tick())).contains(new Effect.Send(B, new Hello(F1, 3, B)));
-        assertThat(on(a, from(B, new Report(F1, 3, EpochHistory.EMPTY, Lsn.NONE)))).contains(new Effect.Send(B, new Accept(F1, 3, Lsn.NONE)));
+        assertThat(on(a, from(B, new Report(F1, 3, EpochHistory.EMPTY, Lsn.NONE)))).contains(new Effect.Send(B, new Accept(F1, 3, Lsn.NONE, Lsn.NONE)));
     }
 }

@@ -59,7 +59,7 @@ class OlderCopyTest {
     @Test
     void whoWasMarkedStaleWhileItWasAwayIsMadeActiveFirst() {
         MemberCore a = restored("active");
-        assertThat(on(a, new Event.ConnectionRefused(B))).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E2, 1)));
+        assertThat(on(a, new Event.ConnectionRefused(B))).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E2, 1, lsn(2))));
         assertThat(on(a, new Event.GroupRead(group(2, ReplicaState.STALE)))).isEmpty();
         assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2)));
         assertThat(on(a, write())).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.answer()).isInstanceOf(Answer.Refused.class));
@@ -77,7 +77,7 @@ class OlderCopyTest {
         on(a, new Event.Received(C, new Report(F2, 2, new EpochHistory(List.of(new EpochEnd(E1, lsn(2)))), lsn(2))));
         assertThat(on(a, new Event.Received(C, new Ack(F2, 2, lsn(2), lsn(3), 0)))).contains(new Effect.Propose(new Command.MarkActive(GROUP, C, E2, 1)));
         on(a, new Event.GroupRead(group(2, ReplicaState.ACTIVE, new ReplicaImage(C, ReplicaState.ACTIVE))));
-        assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, C, E2, 2)));
+        assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, C, E2, 2, lsn(2))));
         assertThat(on(a, new Event.GroupRead(group(3, ReplicaState.ACTIVE, new ReplicaImage(C, ReplicaState.STALE))))).anyMatch(effect -> effect instanceof Effect.GiveUp);
     }
 
@@ -106,7 +106,7 @@ class OlderCopyTest {
         MemberCore a = promoted(found, E2, new Epoch(3), "active");
         var fence = new Fence(GROUP, new Epoch(3));
         var before = new EpochHistory(List.of(new EpochEnd(E1, lsn(5))));
-        assertThat(on(a, new Event.Received(B, new Report(fence, 1, before, lsn(5))))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, B, new Epoch(3), 1)));
+        assertThat(on(a, new Event.Received(B, new Report(fence, 1, before, lsn(5))))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, B, new Epoch(3), 1, lsn(2))));
     }
 
     private MemberCore restored(String stateOfB, GroupView.Replica... others) {
@@ -118,6 +118,7 @@ class OlderCopyTest {
         var found = new MemberLog.Found(lsn(1), history, history.last(), Map.of(), Map.of());
         var standing = new Standing(new Standing.Place(view(led, 1, "active"), A.uri()), led, led);
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), standing, found, now);
+        on(core, new Event.ViewSeen(view(led, 1, "active"), A.uri())); // the probe on which the promotion is decided
         assertThat(on(core, new Event.ViewSeen(view(next, 2, stateOfB, others), A.uri()))).contains(new Effect.Send(B, new Hello(new Fence(GROUP, next), 1, B)));
         return core;
     }

@@ -64,7 +64,7 @@ abstract class OneMember {
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("b"), Standing.NEW, MemberLog.Found.NOTHING, now);
         on(core, new Event.ViewSeen(view(E1, 1, "active"), B.uri()));
         on(core, from(A, new Hello(F1, 1, B)));
-        assertThat(on(core, from(A, new Accept(F1, 1, Lsn.NONE)))).contains(new Effect.Send(A, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
+        assertThat(on(core, from(A, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)))).contains(new Effect.Send(A, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         return core;
     }
 

@@ -36,7 +36,7 @@ class MessageWireTest {
             new ReplicationMessage.Hello(F, 3, new MemberImage("http://b:1", null)),
             new ReplicationMessage.Report(F, 3, EpochHistory.EMPTY, Lsn.NONE),
             new ReplicationMessage.Report(F, 3, new EpochHistory(List.of(new EpochEnd(new Epoch(1), new Lsn(4)), new EpochEnd(new Epoch(7), L))), new Lsn(2)),
-            new ReplicationMessage.Accept(F, 3, L),
+            new ReplicationMessage.Accept(F, 3, L, L.next()),
             new ReplicationMessage.TakeFiles(F, 3),
             new ReplicationMessage.Frame(F, 3, L, new Epoch(5), 0, true, new WriteId(1, -2), part("bytes"), new Lsn(9)),
             new ReplicationMessage.Frame(F, 3, L, new Epoch(5), 9, false, null, part(""), Lsn.NONE),

@@ -1,0 +1,78 @@
+package io.lynse.coordinator.failover;
+
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.CopyState;
+import io.lynse.model.Lsn;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a restarted in-sync member may be promoted. Its data directory may have been replaced by an old copy,
+ * which has the right identity but lacks acknowledged writes. The member cannot detect that itself, so two rules apply:
+ *
+ * <ul>
+ *   <li><b>Floor.</b> Its log must reach the group's floor, and every LSN that an in-sync member reports as committed.
+ *   <li><b>Witness.</b> If the group has other in-sync members, at least one must have reported, and the restarted
+ *       member's log must not be behind any reported log. A member with a corrupt replica is not a witness.
+ * </ul>
+ *
+ * @param reports        the latest report of each healthy member
+ * @param requireWitness if false, the group does not wait for a witness that has not reported
+ */
+record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> reports, boolean requireWitness) {
+
+    /** Returns why a member that has reported must not be promoted now, or empty if the rules allow it. */
+    Optional<String> objection(MemberImage member) {
+        MemberReport report = Objects.requireNonNull(reports.get(member));
+        if (!isUnverified(member, report)) return Optional.empty();
+        MemberReport primary = reports.get(group.primary());
+        if (primary != null && primary.leads()) {
+            return Optional.of(member + " was restarted and has not caught up with the primary yet");
+        }
+        Lsn floor = floor();
+        if (report.lastLsn().compareTo(floor) < 0) {
+            return Optional.of("the log of " + member + " ends at LSN " + report.lastLsn() + ", but LSN " + floor
+                    + " was committed: its data directory is an old copy. Put the current data directory back, or use"
+                    + " force-promote on the member with the most data");
+        }
+        return witnessObjection(member, report.log());
+    }
+
+    /** A node of an older version does not report the flag, but a restarted primary is recognized by its epochs. */
+    private boolean isUnverified(MemberImage member, MemberReport report) {
+        if (report.leads()) return false;
+        return report.log().unverified() || (member.equals(group.primary()) && report.needsNewEpoch(group.epoch()));
+    }
+
+    private Lsn floor() {
+        Stream<Lsn> committed = group.activeMembers().stream()
+                .flatMap(member -> Stream.ofNullable(reports.get(member)))
+                .map(report -> report.log().committed());
+        return committed.reduce(group.floor(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+    }
+
+    private Optional<String> witnessObjection(MemberImage member, LogReport log) {
+        var silent = new ArrayList<String>();
+        boolean witnessed = false;
+        for (MemberImage other : group.activeMembers()) {
+            if (other.equals(member)) continue;
+            MemberReport witness = reports.get(other);
+            if (witness == null) {
+                silent.add(other.uri());
+            } else if (witness.copy() != CopyState.DAMAGED && witness.copy() != CopyState.LOST) {
+                if (log.isBehind(witness.log())) {
+                    return Optional.of(member + " was restarted, and its log is behind that of " + other
+                            + ", which cannot lead now. Restart that member, or use force-promote");
+                }
+                witnessed = true;
+            }
+        }
+        if (witnessed || silent.isEmpty() || !requireWitness) return Optional.empty();
+        return Optional.of(member + " was restarted, and no other in-sync member has confirmed that its log is current. Start "
+                + String.join(" or ", silent) + ", or use force-promote");
+    }
+}
