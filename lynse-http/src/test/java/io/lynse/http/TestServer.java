@@ -54,6 +54,10 @@ public final class TestServer implements AutoCloseable {
         base = URI.create("http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port"));
     }
 
+    public <T> T bean(Class<T> type) {
+        return context.getBean(type);
+    }
+
     public URI uri(String path) {
         return base.resolve(path);
     }

@@ -10,7 +10,7 @@ import io.lynse.error.LynseException;
 public record Condition(String text) {
 
     /** So that it fits into every message beside all else. */
-    private static final int CHARS_MAX = 256 * 1024;
+    public static final int CHARS_MAX = 256 * 1024;
 
     /** @throws LynseException InvalidArgument when it is too long, or no text */
     public Condition {

@@ -10,10 +10,13 @@ import io.lynse.http.route.Edge;
 import io.lynse.http.route.Routes;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
+import io.lynse.http.tomcat.TomcatCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.Filter;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
@@ -45,7 +48,7 @@ public class HttpApi {
             Map.entry("server.tomcat.max-keep-alive-requests", "-1"),
             // Connections that the kernel keeps until they are accepted, up to its own limit. Beyond Tomcat's 100 a crowd of clients saw resets.
             Map.entry("server.tomcat.accept-count", "4096"),
-            // A binary search has its filter in the URL. Tomcat takes as much for every connection that has begun a request, before anybody is known.
+            // Tomcat allocates this much for every request in progress. Long query strings do not count toward it.
             Map.entry("server.max-http-request-header-size", Math.clamp(Runtime.getRuntime().maxMemory() / 4 / CONNECTIONS_MAX, 16 << 10, 64 << 10)),
             // A refused body is read to its end up to this size, so that the client gets to see why it was refused.
             Map.entry("server.tomcat.max-swallow-size", "64MB"),
@@ -91,6 +94,11 @@ public class HttpApi {
     Edge edge(Databases databases, HttpApiSettings settings) {
         return new Edge(databases, new Limits(settings.maxTopK(), settings.maxBatchVectors()), settings.requestTimeout(),
                 settings.slowQuery(), settings.auditLog());
+    }
+
+    @Bean
+    TomcatCustomizer tomcatCustomizer(@Value("${lynse.http.drain-timeout:1s}") Duration drainTimeout) {
+        return new TomcatCustomizer(Runtime.getRuntime().maxMemory() / 8, drainTimeout);
     }
 
     @Bean

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
+import org.apache.tomcat.util.http.InvalidParameterException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,7 @@ public final class HttpErrors {
         };
     }
 
-    /** Answers whatever a route threw. What is no {@link LynseException} or {@link TextRefusal} is our own bug, and is logged here, once. */
+    /** Answers whatever a route threw. An unexpected exception is a bug, and is logged here, once. */
     public static void write(HttpServletRequest request, HttpServletResponse response, Throwable failure) throws IOException {
         if (response.isCommitted()) {
             log.atWarn().addKeyValue("path", request.getRequestURI()).setCause(failure).log("a request failed while its answer was sent");
@@ -71,6 +72,10 @@ public final class HttpErrors {
         }
         switch (failure) {
             case TextRefusal refusal -> text(response, refusal.status(), refusal.text());
+            case HttpRejection rejection when TEXT_PATHS.contains(request.getRequestURI()) ->
+                text(response, rejection.status(), rejection.reason());
+            case HttpRejection rejection -> json(response, rejection);
+            case InvalidParameterException malformed -> text(response, 400, TextRefusal.query(String.valueOf(malformed.getMessage())).text());
             case LynseException refused -> error(request, response, refused.error());
             case IOException cut -> text(response, 400, "the body could not be read: " + cut.getMessage());
             case BrokenTransfer cut -> text(response, 400, "the body could not be read: " + cut.getMessage());
@@ -97,13 +102,24 @@ public final class HttpErrors {
             text(response, answer.status(), error.message());
             return;
         }
-        var body = new JsonOut(256).raw("{\"code\":").string(answer.code()).raw(",\"error\":").string(error.message());
+        var body = openBody(answer.code(), error.message());
         if (error instanceof LynseError.PartialWrite partial) {
             body.raw(",\"refused\":").value(partial.refused()).raw(",\"unknown\":").value(partial.unknown())
                     .raw(",\"written\":").value(partial.written());
         }
         if (answer.status() == 500) body.raw(",\"request_id\":").string(String.valueOf(response.getHeader(REQUEST_ID)));
         send(response, answer.status(), "application/json", body.raw("}").toBytes());
+    }
+
+    /** Sends the rejection as a JSON error body, on any route. */
+    public static void json(HttpServletResponse response, HttpRejection rejection) throws IOException {
+        if (rejection.status() == 429 || rejection.status() == 503) response.setHeader("Retry-After", "1");
+        byte[] body = openBody(rejection.code(), rejection.reason()).raw("}").toBytes();
+        send(response, rejection.status(), "application/json", body);
+    }
+
+    private static JsonOut openBody(String code, String message) {
+        return new JsonOut(256).raw("{\"code\":").string(code).raw(",\"error\":").string(message);
     }
 
     /** An unknown route, or a known one with another method: an empty 404. */

@@ -2,12 +2,14 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.error.HttpRejection;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
+import org.springframework.web.HttpMediaTypeNotAcceptableException;
 import org.springframework.web.HttpRequestMethodNotSupportedException;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.HandlerExceptionResolver;
@@ -29,6 +31,8 @@ final class Failures implements HandlerExceptionResolver, Ordered {
             switch (failure) {
                 case NoHandlerFoundException _, NoResourceFoundException _, HttpRequestMethodNotSupportedException _ -> HttpErrors.nowhere(response);
                 case MethodArgumentTypeMismatchException mistyped -> HttpErrors.error(request, response, invalid(mistyped));
+                case HttpMediaTypeNotAcceptableException _ -> HttpErrors.json(response, new HttpRejection(
+                        406, "not_acceptable", "This route produces no content type that the Accept header allows."));
                 default -> HttpErrors.write(request, response, failure);
             }
         } catch (IOException gone) {
