@@ -2,6 +2,7 @@ package io.lynse.http.limit;
 
 import io.lynse.http.codec.TextRefusal;
 import io.lynse.http.error.HttpErrors;
+import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.wire.GrpcWeb;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
 /**
  * Bounds request bodies, each by the limit of its kind (413; of announced length before a byte of it is read), and gives every request
  * the {@link RequestMemory} in which body and answer are kept, within the budgets of the whole node (429).
+ * Decompresses gzip bodies; limits and budgets then apply to the decompressed bytes.
  */
 public final class BodyFilter implements Filter {
 
@@ -30,6 +32,7 @@ public final class BodyFilter implements Filter {
 
     /** A smaller body is there at once: it needs no watch over its time. */
     private static final int SMALL = 64 * 1024;
+    private static final String GZIP_NOTE = " (The limit applies to the decompressed body.)";
 
     private final long jsonMax;
     private final long binaryMax;
@@ -61,24 +64,48 @@ public final class BodyFilter implements Filter {
             chain.doFilter(request, response);
             return;
         }
+        var answer = (HttpServletResponse) response;
+        boolean gzip;
+        try {
+            gzip = GzipRequest.isGzip(http);
+        } catch (HttpRejection unsupported) {
+            answer.setHeader("Accept-Encoding", "gzip");
+            HttpErrors.write(http, answer, unsupported);
+            return;
+        }
         long length = http.getContentLengthLong();
         boolean small = length >= 0 ? length <= SMALL && length <= jsonMax && length <= binaryMax : http.getHeader("transfer-encoding") == null;
         try (RequestMemory memory = memories.get()) {
             request.setAttribute(MEMORY, memory);
-            if (small) chain.doFilter(request, response);
-            else bounded(http, (HttpServletResponse) response, length, chain);
+            if (small && !gzip) chain.doFilter(request, response);
+            else bounded(http, answer, gzip, chain);
         }
     }
 
-    private void bounded(HttpServletRequest request, HttpServletResponse response, long length, FilterChain chain) throws IOException, ServletException {
+    private void bounded(HttpServletRequest request, HttpServletResponse response, boolean gzip, FilterChain chain)
+            throws IOException, ServletException {
         boolean binary = BINARY.contains(request.getRequestURI());
         long bytesMax = binary ? binaryMax : jsonMax;
-        if (length > bytesMax) HttpErrors.write(request, response, tooLarge(binary, length));
-        else chain.doFilter(new BoundedRequest(request, bytesMax, Deadline.after(patience), bytes -> tooLarge(binary, bytes)), response);
+        if (request.getContentLengthLong() > bytesMax) {
+            HttpErrors.write(request, response, tooLarge(binary, request.getContentLengthLong(), ""));
+            return;
+        }
+        Deadline deadline = Deadline.after(patience);
+        var received = new BoundedRequest(request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
+        if (!gzip) {
+            chain.doFilter(received, response);
+            return;
+        }
+        // The compressed stream stays bounded too, because endless gzip input can decompress to nothing.
+        try (var decompressed = new GzipRequest(received, memory(request))) {
+            chain.doFilter(
+                    new BoundedRequest(decompressed, bytesMax, deadline, bytes -> tooLarge(binary, bytes, GZIP_NOTE)),
+                    response);
+        }
     }
 
-    private RuntimeException tooLarge(boolean binary, long bytes) {
-        return new TextRefusal(413, binary ? "payload reached size limit"
-                : "JSON payload (" + bytes + " bytes) is larger than allowed (limit: " + jsonMax + " bytes).");
+    private RuntimeException tooLarge(boolean binary, long bytes, String note) {
+        return new TextRefusal(413, (binary ? "payload reached size limit"
+                : "JSON payload (" + bytes + " bytes) is larger than allowed (limit: " + jsonMax + " bytes).") + note);
     }
 }
