@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -196,10 +197,43 @@ class BadInputIT {
     void refusesAnotherContentTypeThanJson(String path) {
         for (String type : new String[] {"text/plain", "application/octet-stream"}) {
             var request = HttpRequest.newBuilder(server.uri(path)).header("content-type", type).POST(BodyPublishers.ofString("{" + C + "}")).build();
-            refused(() -> server.send(request), 400, "Content type error");
+            refused(() -> server.send(request), 400, "Content type error: expected Content-Type: application/json, got " + type);
         }
         var none = HttpRequest.newBuilder(server.uri(path)).POST(BodyPublishers.ofString("{" + C + "}")).build();
-        refused(() -> server.send(none), 400, "Content type error");
+        refused(() -> server.send(none), 400, "Content type error: expected Content-Type: application/json, got no");
+    }
+
+    /** The route, the rest of the body with %s for the bad text, and the field that the error must name. */
+    static final List<Arguments> STRING_INPUTS = List.of(
+            arguments("/add", "\"ids\":[7,\"%s\"],\"vectors\":[[1,0],[0,1]]", "ids"),
+            arguments("/upsert", "\"ids\":[\"%s\"],\"vectors\":[[1,0]]", "ids"),
+            arguments("/add", "\"ids\":[7],\"vectors\":[[1,0]],\"fields\":[{\"t\":[\"%s\"]}]", "fields"),
+            arguments("/add", "\"ids\":[7],\"vectors\":[[1,0]],\"fields\":[{\"%s\":1}]", "fields"),
+            arguments("/delete", "\"ids\":[\"%s\"]", "ids"),
+            arguments("/query", "\"filter_ids\":[\"%s\"]", "filter_ids"),
+            arguments("/search", "\"vector\":[1,0],\"where\":\"t = '%s'\"", "where"),
+            arguments("/update_description", "\"description\":\"%s\"", "description"),
+            arguments("/required_collection", "\"description\":\"%s\"", "description"),
+            arguments("/build_index", "\"params\":{\"%s\":1}", "params"));
+
+    @ParameterizedTest(name = "{0} {1}")
+    @FieldSource("STRING_INPUTS")
+    void rejectsAnUnpairedSurrogateAndNamesTheField(String path, String rest, String field) {
+        // The last one is U+D83D encoded as if it were a character, one char per byte.
+        for (String text : List.of("a\\ud83d", "\\ud83da", "\\ude80", "\\ude80\\ud83d", "\u00ed\u00a0\u00bd")) {
+            byte[] body = ("{" + C + "," + rest.replace("%s", text) + "}").getBytes(StandardCharsets.ISO_8859_1);
+            var request = HttpRequest.newBuilder(server.uri(path)).header("content-type", "application/json")
+                    .POST(BodyPublishers.ofByteArray(body)).build();
+            refused(() -> server.send(request), 400, field);
+        }
+    }
+
+    @Test
+    void rejectsInvalidUtf8InAQueryParameter() {
+        for (String text : List.of("%ED%A0%BD", "%FF", "%E5%8C")) {
+            String path = "/search_binary" + Q + "&dim=2&where=t+%3D+%27" + text + "%27";
+            refused(() -> server.binary(path, TWO), 400, "where must be valid Unicode");
+        }
     }
 
     @Test

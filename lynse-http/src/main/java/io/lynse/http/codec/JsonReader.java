@@ -80,7 +80,7 @@ public final class JsonReader {
             key = name;
             return name;
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw in.refusal(malformed.getOriginalMessage()); // The error is not in the value of the last key.
         }
     }
 
@@ -107,7 +107,7 @@ public final class JsonReader {
     public @Nullable String textOrNull() {
         return switch (json.currentToken()) {
             case VALUE_NULL -> null;
-            case VALUE_STRING -> reading(this::string);
+            case VALUE_STRING -> unicode(reading(this::string));
             default -> throw wrongType("a string");
         };
     }
@@ -208,7 +208,11 @@ public final class JsonReader {
                 memory.countHeap(VALUE_BYTES);
                 yield RowId.of(intId(index));
             }
-            case VALUE_STRING -> textId(kept(string()));
+            case VALUE_STRING -> {
+                String text = kept(string());
+                if (!RowId.isUnicode(text)) throw unpairedSurrogate(key + "[" + index + "]");
+                yield textId(text);
+            }
             default -> throw noId(index);
         };
     }
@@ -274,7 +278,7 @@ public final class JsonReader {
                 memory.countHeap(VALUE_BYTES);
                 yield token == JsonToken.VALUE_TRUE;
             }
-            case VALUE_STRING -> kept(string());
+            case VALUE_STRING -> kept(unicode(string()));
             case VALUE_NUMBER_INT -> {
                 memory.countHeap(VALUE_BYTES);
                 yield json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? (Object) json.getBigIntegerValue() : (Object) json.getLongValue();
@@ -292,7 +296,7 @@ public final class JsonReader {
             case START_OBJECT -> {
                 memory.countHeap(LIST_BYTES);
                 Map<String, @Nullable Object> values = new LinkedHashMap<>();
-                for (String name; (name = json.nextName()) != null; ) values.put(kept(name), tree(json.nextToken()));
+                for (String name; (name = json.nextName()) != null; ) values.put(kept(unicode(name)), tree(json.nextToken()));
                 yield values;
             }
             default -> throw in.refusal("expected value");
@@ -307,6 +311,17 @@ public final class JsonReader {
         } finally {
             in.endText();
         }
+    }
+
+    /** Rejects a string without a UTF-8 encoding, which would otherwise be stored with a replacement character. */
+    private String unicode(String text) {
+        if (!RowId.isUnicode(text)) throw unpairedSurrogate(key);
+        return text;
+    }
+
+    private static LynseException unpairedSurrogate(String field) {
+        return new LynseException(LynseError.invalid(
+                field, "Invalid argument: " + field + " must be valid Unicode, but contains an unpaired surrogate"));
     }
 
     /** Counts a text that stays. */
@@ -355,6 +370,9 @@ public final class JsonReader {
     }
 
     private TextRefusal refusal(JacksonException malformed) {
-        return in.refusal(malformed.getOriginalMessage());
+        String reason = malformed.getOriginalMessage();
+        // Jackson itself detects invalid UTF-8, and unpaired surrogates in names, but does not name the field.
+        boolean invalidText = reason.contains("surrogate") || reason.contains("UTF-8");
+        return in.refusal(invalidText ? key + " must be valid Unicode: " + reason : reason);
     }
 }

@@ -1,7 +1,8 @@
 package io.lynse.http.codec;
 
 import io.lynse.model.CollectionName;
-import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,17 +23,35 @@ public final class QueryParameters {
             int to = amp < 0 ? query.length() : amp;
             int equals = query.indexOf('=', from);
             if (equals < 0 || equals > to) equals = to;
-            if (to > from) values.put(decoded(query.substring(from, equals)), equals == to ? "" : decoded(query.substring(equals + 1, to)));
+            if (to > from) {
+                String name = decoded("a parameter name", query.substring(from, equals));
+                values.put(name, equals == to ? "" : decoded(name, query.substring(equals + 1, to)));
+            }
             from = to + 1;
         }
     }
 
-    private static String decoded(String text) {
-        if (text.indexOf('%') < 0 && text.indexOf('+') < 0) return text;
+    /** Unlike {@link java.net.URLDecoder}, this method rejects invalid UTF-8 instead of replacing it. */
+    private static String decoded(String field, String text) {
+        if (text.indexOf('%') < 0) return text.replace('+', ' ');
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        int length = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            byte next = bytes[at];
+            if (next == '%') {
+                int high = at + 2 < bytes.length ? Character.digit(bytes[at + 1], 16) : -1;
+                int low = high >= 0 ? Character.digit(bytes[at + 2], 16) : -1;
+                if (low < 0) throw TextRefusal.query("malformed percent-encoding in `" + field + "`");
+                bytes[length++] = (byte) (high << 4 | low);
+                at += 2;
+            } else {
+                bytes[length++] = next == '+' ? (byte) ' ' : next;
+            }
+        }
         try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException malformed) {
-            throw TextRefusal.query("malformed percent-encoding in `" + text + "`");
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, length)).toString();
+        } catch (CharacterCodingException invalid) {
+            throw TextRefusal.query(field + " must be valid Unicode, but its bytes are not valid UTF-8");
         }
     }
 

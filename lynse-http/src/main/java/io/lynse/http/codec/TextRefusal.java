@@ -1,5 +1,7 @@
 package io.lynse.http.codec;
 
+import org.jspecify.annotations.Nullable;
+
 /** A request refused before it means anything, answered as plain text: what the original's web framework refuses itself (wire contract 2.2). */
 public final class TextRefusal extends RuntimeException {
 
@@ -23,8 +25,9 @@ public final class TextRefusal extends RuntimeException {
     }
 
     /** Another content type than JSON on a JSON route. */
-    public static TextRefusal contentType() {
-        return new TextRefusal(400, "Content type error");
+    public static TextRefusal contentType(@Nullable String received) {
+        return new TextRefusal(400, "Content type error: expected Content-Type: application/json, got "
+                + (received == null ? "no Content-Type header" : received));
     }
 
     public int status() {

@@ -50,7 +50,7 @@ abstract class HotServlet extends HttpServlet {
     }
 
     static void requireJson(@org.jspecify.annotations.Nullable String contentType) {
-        if (contentType == null || !contentType.regionMatches(true, 0, JSON, 0, JSON.length())) throw TextRefusal.contentType();
+        if (contentType == null || !contentType.regionMatches(true, 0, JSON, 0, JSON.length())) throw TextRefusal.contentType(contentType);
     }
 
     static final String JSON = "application/json";

@@ -47,5 +47,7 @@ class QueryParametersTest {
     @Test
     void refusesBrokenEncoding() {
         assertThatThrownBy(() -> new QueryParameters("a=%zz")).isInstanceOf(TextRefusal.class);
+        assertThatThrownBy(() -> new QueryParameters("a=%4")).isInstanceOf(TextRefusal.class);
+        assertThatThrownBy(() -> new QueryParameters("a=%4z")).isInstanceOf(TextRefusal.class);
     }
 }
