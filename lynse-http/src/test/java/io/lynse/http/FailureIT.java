@@ -34,7 +34,7 @@ class FailureIT {
 
     private static final String ADD = "{\"database_name\":\"d\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1,0]]}";
 
-    /** What the next write throws; null: it succeeds. */
+    /** What the next write or read throws; null: it succeeds. */
     private static final AtomicReference<@Nullable RuntimeException> FAILURE = new AtomicReference<>();
     private static final AtomicInteger WRITES = new AtomicInteger();
     /** Writes wait for it. */
@@ -53,6 +53,8 @@ class FailureIT {
                 RuntimeException failure = FAILURE.get();
                 if (failure != null) throw failure;
             }
+            RuntimeException readFailure = FAILURE.get();
+            if (readFailure != null && List.of("read", "search", "batchSearch").contains(method.getName())) throw readFailure;
             try {
                 return method.invoke(stored, args);
             } catch (java.lang.reflect.InvocationTargetException thrown) {
@@ -159,6 +161,28 @@ class FailureIT {
         assertThat(answer.statusCode()).isEqualTo(413);
         assertThat(text(answer)).contains("4194304 bytes, limit 3145728");
         assertThat(WRITES).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/search", "/search_range", "/search_profile", "/batch_search", "/query", "/query_vectors",
+        "/head", "/tail", "/list_deleted_ids"})
+    void aResponseThatIsTooLargeIsNotReportedAsARequestThatIsTooLarge(String path) {
+        FAILURE.set(new LynseException(new LynseError.PayloadTooLarge(600, 512)));
+        HttpResponse<byte[]> answer = server.json(path,
+                ADD.replace("\"ids\"", "\"vector\":[1,0],\"threshold\":1,\"filter_ids\""));
+        assertThat(answer.statusCode()).as(text(answer)).isEqualTo(413);
+        assertThat(body(answer).get("code").asString()).isEqualTo("response_too_large");
+        assertThat(body(answer).get("error").asString()).contains("600", "512");
+        assertThat(body(server.json("/add", ADD)).get("code").asString()).isEqualTo("payload_too_large");
+    }
+
+    @Test
+    void aBinaryResponseThatIsTooLargeSaysSo() {
+        String fields = ",\"fields\":[{\"t\":\"" + "x".repeat(10_000) + "\"}]}";
+        for (int id = 0; id < 40; id++) server.params("/add", ADD.replace("[1]", "[" + id + "]").replace("}", fields));
+        HttpResponse<byte[]> answer = server.get("/head_binary?database_name=d&collection_name=c&n=40");
+        assertThat(answer.statusCode()).isEqualTo(413);
+        assertThat(text(answer)).startsWith("The response is too large");
     }
 
     /** Each is far more on the heap than on the wire. */

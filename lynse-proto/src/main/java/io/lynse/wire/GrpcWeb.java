@@ -68,7 +68,7 @@ public final class GrpcWeb {
             if (flags < 0) return null;
             if (flags != 0 && flags != TRAILERS) throw new IOException("a frame cannot begin with " + flags);
             int length = new DataInputStream(body).readInt();
-            if (length < 0 || length > bytesMax) throw new IOException("a frame of " + Integer.toUnsignedString(length) + " bytes: at most " + bytesMax + " are taken");
+            if (length < 0 || length > bytesMax) throw new FrameTooLargeException(Integer.toUnsignedLong(length), bytesMax);
             byte[] bytes = body.readNBytes(length);
             if (bytes.length < length) throw new EOFException("the body ends " + (length - bytes.length) + " bytes early");
             return new Frame(flags == TRAILERS, bytes);

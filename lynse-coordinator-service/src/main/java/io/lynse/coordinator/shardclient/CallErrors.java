@@ -4,12 +4,16 @@ import io.grpc.Status;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.wire.FrameTooLargeException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class CallErrors {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+    /** gRPC reports the size only in the description of the status. */
+    private static final Pattern OVERSIZED_REPLY =
+            Pattern.compile("exceeds maximum size " + ShardClients.INBOUND_BYTES_MAX + ": ([0-9]{1,18})");
 
     enum Kind { WRITE, READ }
 
@@ -33,6 +40,10 @@ final class CallErrors {
         // The key is ours to get right: to our client it is a node that cannot be reached, not a reason to log in again.
         if (sent.isPresent() && !(sent.get() instanceof LynseError.Unauthorized)) return sent.get();
         Status status = Status.fromThrowable(failure);
+        OptionalLong oversized = kind == Kind.READ ? oversizedReplyBytes(status) : OptionalLong.empty();
+        if (oversized.isPresent()) {
+            return new LynseError.PayloadTooLarge(oversized.getAsLong(), ShardClients.INBOUND_BYTES_MAX);
+        }
         String distrust = Distrust.reason(status.getCause());
         if (distrust != null) return unavailable(node + ": " + distrust);
         return switch (status.getCode()) {
@@ -48,6 +59,13 @@ final class CallErrors {
                     : broken(node, kind, status);
             default -> broken(node, kind, status);
         };
+    }
+
+    /** Returns the size of the reply if either transport rejected the reply for its size. */
+    private static OptionalLong oversizedReplyBytes(Status status) {
+        if (status.getCause() instanceof FrameTooLargeException frame) return OptionalLong.of(frame.bytes());
+        Matcher grpc = OVERSIZED_REPLY.matcher(String.valueOf(status.getDescription()));
+        return grpc.find() ? OptionalLong.of(Long.parseLong(grpc.group(1))) : OptionalLong.empty();
     }
 
     private static LynseError broken(NodeAddress node, Kind kind, Status status) {

@@ -7,12 +7,14 @@ import io.grpc.Status;
 import io.lynse.coordinator.shardclient.CallErrors.Kind;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
+import io.lynse.wire.FrameTooLargeException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -42,6 +44,17 @@ class CallErrorsTest {
         LynseError judged = CallErrors.judge(NODE, kind, failure);
         assertThat(judged).isInstanceOf(expected);
         if (!judged.equals(TYPED)) assertThat(judged.message()).contains("http://a:7638");
+    }
+
+    @Test
+    void aReplyAboveTheMessageLimitIsTooLargeOnBothTransports() {
+        int limit = ShardClients.INBOUND_BYTES_MAX;
+        Throwable grpc = Status.RESOURCE_EXHAUSTED
+                .withDescription("gRPC message exceeds maximum size " + limit + ": 70000000").asRuntimeException();
+        for (Throwable failure : List.of(grpc, unavailable(new FrameTooLargeException(70_000_000, limit)))) {
+            assertThat(CallErrors.judge(NODE, Kind.READ, failure))
+                    .isEqualTo(new LynseError.PayloadTooLarge(70_000_000, limit));
+        }
     }
 
     /** An operator reads them in a 503: no word of the library that carried the call. */

@@ -44,7 +44,7 @@ final class MarkController {
     @PostMapping("/list_deleted_ids")
     Envelope deleted(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("ids", edge.databases().read(name, new RowSelection.Deleted(), false, false, memory, reading, deadline).ids());
+        return Envelope.of(name).with("ids", edge.read(name, new RowSelection.Deleted(), false, false, memory, reading, deadline).ids());
     }
 
     @PostMapping("/compact")

@@ -41,14 +41,14 @@ final class ReadController {
     Envelope query(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
         boolean idsOnly = body.flag("return_ids_only", false);
-        Rows rows = edge.databases().read(name, selection(body), false, !idsOnly, memory, reading, deadline);
+        Rows rows = edge.read(name, selection(body), false, !idsOnly, memory, reading, deadline);
         return Envelope.of(name).with("result", idsOnly ? rows.ids() : (JsonOut.Part) out -> records(rows, out));
     }
 
     @PostMapping("/query_vectors")
     Envelope queryVectors(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("result", triple(edge.databases().read(name, selection(body), true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("result", triple(edge.read(name, selection(body), true, true, memory, reading, deadline)));
     }
 
     private RowSelection selection(JsonObject body) {
@@ -83,7 +83,7 @@ final class ReadController {
         CollectionName name = body.collection();
         body.require("id");
         var selection = new RowSelection.ById(namedIds(body));
-        return Envelope.of(name).with("item", triple(edge.databases().read(name, selection, true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("item", triple(edge.read(name, selection, true, true, memory, reading, deadline)));
     }
 
     /** One id, or a list of them. */
@@ -104,23 +104,23 @@ final class ReadController {
     Envelope head(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
         var selection = new RowSelection.Head(edge.limits().topK("n", body.natural("n", N_DEFAULT)));
-        return Envelope.of(name).with("head", triple(edge.databases().read(name, selection, true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("head", triple(edge.read(name, selection, true, true, memory, reading, deadline)));
     }
 
     @PostMapping("/tail")
     Envelope tail(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
         var selection = new RowSelection.Tail(edge.limits().topK("n", body.natural("n", N_DEFAULT)));
-        return Envelope.of(name).with("tail", triple(edge.databases().read(name, selection, true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("tail", triple(edge.read(name, selection, true, true, memory, reading, deadline)));
     }
 
     @GetMapping("/head_binary")
     void headBinary(QueryParameters parameters, RequestMemory memory, Reading reading, Deadline deadline, HttpServletResponse response) throws IOException {
         CollectionName name = parameters.collection();
         var selection = new RowSelection.Head(edge.limits().topK("n", parameters.natural("n", N_DEFAULT)));
-        Rows rows = edge.databases().read(name, selection, true, true, memory, reading, deadline);
+        Rows rows = edge.read(name, selection, true, true, memory, reading, deadline);
         ReadOptions.tell(reading, response);
-        memory.countHeap(BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
+        ResponseLimit.countHeap(memory, BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
         BinaryAnswer.rows(rows, HotServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
     }
 
@@ -128,9 +128,9 @@ final class ReadController {
     void tailBinary(QueryParameters parameters, RequestMemory memory, Reading reading, Deadline deadline, HttpServletResponse response) throws IOException {
         CollectionName name = parameters.collection();
         var selection = new RowSelection.Tail(edge.limits().topK("n", parameters.natural("n", N_DEFAULT)));
-        Rows rows = edge.databases().read(name, selection, true, true, memory, reading, deadline);
+        Rows rows = edge.read(name, selection, true, true, memory, reading, deadline);
         ReadOptions.tell(reading, response);
-        memory.countHeap(BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
+        ResponseLimit.countHeap(memory, BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
         BinaryAnswer.rows(rows, HotServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
     }
 }

@@ -39,7 +39,7 @@ final class SearchController {
         double threshold = body.real("threshold");
         int k = edge.limits().topK("max_results", body.natural("max_results", MAX_RESULTS_DEFAULT));
         var query = new Query(vector, new Query.Options(k, false, 0, OptionalDouble.of(threshold)).where(SearchRequest.condition(body.textOrNull("where"))));
-        Hits hits = edge.timed("/search_range", name, k, () -> edge.databases().search(name, query, memory, reading, deadline)).hits();
+        Hits hits = edge.timed("/search_range", name, k, () -> edge.search(name, query, memory, reading, deadline)).hits();
         var result = new TreeMap<String, @Nullable Object>();
         result.put("ids", hits.ids());
         result.put("distances", hits.scores());
@@ -58,7 +58,7 @@ final class SearchController {
         long asked = System.nanoTime();
         Integer matches = where == null ? null : count(name, where, memory, reading, deadline);
         long counted = System.nanoTime();
-        Hits hits = edge.databases().search(name, new Query(vector, options), memory, reading, deadline).hits();
+        Hits hits = edge.search(name, new Query(vector, options), memory, reading, deadline).hits();
         long found = System.nanoTime();
 
         IndexMode mode = stats.info().indexMode() == null ? IndexMode.DEFAULT : stats.info().indexMode();

@@ -147,7 +147,7 @@ final class SearchServlets {
     private static SearchAnswer run(Edge edge, String route, SearchRequest search, HttpServletRequest request, HttpServletResponse response,
             Deadline deadline) {
         SearchAnswer found = edge.timed(route, search.name(), search.query().options().k(),
-                () -> edge.databases().search(search.name(), search.query(), BodyFilter.memory(request), search.reading(), deadline));
+                () -> edge.search(search.name(), search.query(), BodyFilter.memory(request), search.reading(), deadline));
         ReadOptions.tell(search.reading(), response);
         return found;
     }
@@ -158,7 +158,7 @@ final class SearchServlets {
             edge.databases().describe(name); // a collection that is not there is an error even so
             return new BatchAnswer(new ArrayList<>(), false);
         }
-        return edge.timed(route, name, options.k(), () -> edge.databases().batchSearch(name, queries, options, BodyFilter.memory(request), reading, deadline));
+        return edge.timed(route, name, options.k(), () -> edge.batchSearch(name, queries, options, BodyFilter.memory(request), reading, deadline));
     }
 
     private static JsonOut start(HttpServletResponse response, CollectionName name, int expected) throws IOException {
