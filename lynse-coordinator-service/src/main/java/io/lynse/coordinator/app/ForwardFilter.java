@@ -8,6 +8,7 @@ import io.lynse.coordinator.peer.Forwarder;
 import io.lynse.coordinator.peer.OpenRequest;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.codec.TextRefusal;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.metadata.ClusterImage;
@@ -19,7 +20,9 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -80,8 +83,8 @@ final class ForwardFilter implements Filter {
         try {
             body = body(in);
             here = in.getRequestURI().equals(OpenRequest.PATH) && OpenRequest.onlyOpens(body, authority.image()) || !isAnsweredElsewhere(in, out, body);
-        } catch (LynseException refused) {
-            HttpErrors.error(in, out, refused.error());
+        } catch (LynseException | TextRefusal refused) {
+            HttpErrors.write(in, out, refused);
             return;
         }
         if (here) answer(new BufferedRequest(in, body), out, chain);
@@ -100,10 +103,17 @@ final class ForwardFilter implements Filter {
     }
 
     private static byte[] body(HttpServletRequest in) throws IOException {
-        byte[] body = in.getInputStream().readNBytes(BODY_MAX + 1);
-        if (body.length > BODY_MAX) throw new LynseException(new LynseError.PayloadTooLarge(body.length, BODY_MAX));
-        BodyFilter.memory(in).countHeap(body.length);
-        return body;
+        // Memory is counted while the body is read, because a few kilobytes of gzip can expand to the limit.
+        InputStream stream = in.getInputStream();
+        var body = new ByteArrayOutputStream();
+        byte[] part = new byte[8192];
+        for (int read; (read = stream.read(part)) >= 0; ) {
+            int size = body.size() + read;
+            if (size > BODY_MAX) throw new LynseException(new LynseError.PayloadTooLarge(size, BODY_MAX));
+            BodyFilter.memory(in).countHeap(read);
+            body.write(part, 0, read);
+        }
+        return body.toByteArray();
     }
 
     /** Answers the request by the leading coordinator's answer. @return whether it did: false, if this coordinator leads by now, or nobody does */

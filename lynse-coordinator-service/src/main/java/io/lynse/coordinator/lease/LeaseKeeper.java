@@ -108,6 +108,8 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
 
     public synchronized LeaseStatus status() {
         long now = nanos.getAsLong();
+        // A stopping coordinator still forwards requests, so it must see the next leader after its thread has ended.
+        if (closing && !thread.isAlive()) see(authority.image(), now);
         return new LeaseStatus(leads().isPresent(), leader(now), presence.others(now), presence.elder(now).orElse(null));
     }
 

@@ -35,9 +35,7 @@ public final class Forwarder {
      * @throws LynseException OutcomeUnknown: it was sent, and no answer came back in time
      */
     public static Optional<HttpResponse<byte[]>> forward(String leader, Request request, Deadline deadline, SSLContext trust) {
-        var out = HttpRequest.newBuilder(URI.create(leader + request.target())).timeout(Duration.ofNanos(Math.max(1, deadline.remainingNanos())));
-        request.headers().forEach(out::header);
-        out.header(ForwardPolicy.PROXIED, "1").method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
+        var out = build(leader, request).timeout(Duration.ofNanos(Math.max(1, deadline.remainingNanos())));
         // A client of its own each time, and so a fresh connection: one that was kept may be closed by now, and then nobody could tell whether
         // the request was sent. What is forwarded is rare enough for that.
         try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX).sslContext(trust).build()) {
@@ -52,6 +50,24 @@ public final class Forwarder {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new LynseException(new LynseError.OutcomeUnknown("this coordinator stopped while the one at " + leader + " was at work"), stopped);
+        }
+    }
+
+    private static HttpRequest.Builder build(String leader, Request request) {
+        if (URI.create(leader).getHost() == null) {
+            throw new LynseException(new LynseError.Unavailable("Cannot forward the request: the leading coordinator's"
+                    + " --coordinator-uri " + leader + " has no valid DNS host name. Use one without underscores.",
+                    Duration.ofSeconds(1)));
+        }
+        try {
+            var out = HttpRequest.newBuilder(URI.create(leader + request.target()));
+            request.headers().forEach(out::header);
+            return out.header(ForwardPolicy.PROXIED, "1")
+                    .method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
+        } catch (IllegalArgumentException malformed) {
+            // The exception's message is left out because it can contain the caller's key.
+            throw new LynseException(LynseError.invalid(
+                    "request", "Malformed HTTP request: invalid percent-encoding in the URL, or an invalid header value"));
         }
     }
 }

@@ -34,18 +34,22 @@ import io.lynse.http.Databases;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceFace;
 import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.net.Knock;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.zip.GZIPOutputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,6 +129,68 @@ class CoordinatorsIT {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         assertThat(metadata.image().databases()).containsExactly("db");
         assertThat(metadata.commands()).contains(new Command.Led(metadata.image().lease().epoch(), new Command.CreateDatabase("db")));
+    }
+
+    @Test
+    void aStandbyForwardsUnusualRequestsAndRejectsInvalidOnes() throws IOException {
+        String longUrl = "/create_database?padding=" + "x".repeat(100_000);
+        assertThat(standby.postGzip(longUrl, gzip("{\"database_name\": \"db\"}")).statusCode()).isEqualTo(200);
+        assertThat(metadata.image().databases()).containsExactly("db");
+
+        assertThat(standby.postGzip("/create_database", new byte[20]).statusCode()).isEqualTo(400);
+        assertThat(standby.postGzip("/create_database", gzip(" ".repeat(2 << 20))).statusCode()).isEqualTo(413);
+        HttpResponse<String> surrogate = standby.postGzip("/update_description",
+                gzip("{\"database_name\": \"db\", \"collection_name\": \"c\", \"description\": \"\\ud83d\"}"));
+        assertThat(surrogate.statusCode()).isEqualTo(400);
+        assertThat(surrogate.body()).contains("description must be valid Unicode");
+
+        try (var connection = new Socket("127.0.0.1", URI.create(standby.uri).getPort())) {
+            assertThat(createDatabase(connection, "?bad=%zz", "other")).startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
+    void aStoppingLeaderForwardsRequestsFromKeptAliveConnectionsToTheNextLeader() throws Exception {
+        standby.close();
+        leader.close();
+        leader = new Coordinator("c3", metadata, folder, Duration.ofMinutes(5));
+        await().until(() -> metadata.image().lease().holder() != null);
+        standby = new Coordinator("c4", metadata, folder);
+        int port = URI.create(leader.uri).getPort();
+        Thread stopping;
+        try (var connection = new Socket("127.0.0.1", port)) {
+            assertThat(createDatabase(connection, "", "before")).startsWith("HTTP/1.1 200");
+            stopping = Thread.ofVirtual().start(leader::close);
+            await().until(() -> Knock.isRefused("127.0.0.1", port) && standby.status().at("/leads").asBoolean());
+            assertThat(createDatabase(connection, "", "during")).startsWith("HTTP/1.1 200").contains("Connection: close");
+        }
+        stopping.join();
+        assertThat(metadata.image().databases()).containsExactlyInAnyOrder("before", "during");
+    }
+
+    /** Returns the status line and headers of the response. The Host header has an underscore. */
+    private static String createDatabase(Socket connection, String query, String name) throws IOException {
+        String body = "{\"database_name\": \"" + name + "\"}";
+        String request = "POST /create_database" + query + " HTTP/1.1\r\nHost: vector_db\r\nAuthorization: Bearer " + API_KEY
+                + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        connection.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+        var head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            int next = connection.getInputStream().read();
+            assertThat(next).as("the connection was closed after: %s", head).isNotNegative();
+            head.append((char) next);
+        }
+        int length = Integer.parseInt(head.toString().replaceAll("(?s).*Content-Length: ([0-9]+).*", "$1"));
+        connection.getInputStream().skipNBytes(length);
+        return head.toString();
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return bytes.toByteArray();
     }
 
     /** Else it would answer the next request by an image that lacks it. */
@@ -283,11 +350,16 @@ class CoordinatorsIT {
         private final ConfigurableApplicationContext context;
 
         Coordinator(String id, MetadataAuthority metadata, Path folder) {
+            this(id, metadata, folder, Duration.ZERO);
+        }
+
+        Coordinator(String id, MetadataAuthority metadata, Path folder, Duration drainTimeout) {
             int port = freePort();
             uri = "http://127.0.0.1:" + port;
             var cluster = ClusterConfigFile.parse(Path.of("cluster.json"), "{\"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}");
             var settings = new CoordinatorSettings(cluster, folder.resolve(id), ApiKeys.of(SHARD_KEY), id, uri, LEASE, cluster.inferredOwners(), Duration.ofSeconds(5));
-            var application = HttpApi.application(Wiring.class, Map.of("server.port", port, "lynse.http.api-key", API_KEY));
+            var application = HttpApi.application(Wiring.class, Map.of("server.port", port, "lynse.http.api-key", API_KEY,
+                    "lynse.http.json-limit", "1MB", "lynse.http.drain-timeout", drainTimeout.toMillis() + "ms"));
             application.addInitializers(starting -> {
                 starting.getBeanFactory().registerSingleton("coordinatorSettings", settings);
                 starting.getBeanFactory().registerSingleton("authority", metadata);
@@ -305,6 +377,11 @@ class CoordinatorsIT {
 
         HttpResponse<String> post(String path, String body, String... headers) {
             return send(request(path, headers).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)));
+        }
+
+        HttpResponse<String> postGzip(String path, byte[] body) {
+            return send(request(path, "Authorization", "Bearer " + API_KEY, "Content-Type", "application/json")
+                    .header("Content-Encoding", "gzip").POST(HttpRequest.BodyPublishers.ofByteArray(body)));
         }
 
         private HttpRequest.Builder request(String path, String... headers) {
