@@ -77,7 +77,7 @@ final class LogBehindSnapshot {
         return end[0];
     }
 
-    private static List<Path> files(Path folder) throws IOException {
+    static List<Path> files(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) return List.of();
         try (var files = Files.list(folder)) {
             return files.toList();

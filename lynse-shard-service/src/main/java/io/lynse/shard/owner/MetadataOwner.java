@@ -100,11 +100,13 @@ public final class MetadataOwner implements AutoCloseable {
      * @param folder  Raft's own, on this node's disk
      * @param connect opens a channel to an owner at {@code host:port}, with the cluster's key
      * @throws IOException if the folder cannot be read or written
+     * @throws IllegalStateException if the Raft log is corrupt
      */
     public static MetadataOwner start(
             Path folder, NodeId node, OwnerSettings settings, Function<String, ManagedChannel> connect) throws IOException {
         Files.createDirectories(folder);
         var properties = settings.properties(folder);
+        RaftLogRecovery.recover(folder);
         LogBehindSnapshot.drop(folder, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
         RaftConfigKeys.Rpc.setType(properties, new SharedPortRpc());
         var link = new SharedPortRpc.Link(new RaftInbound(), new OwnerLines(connect, System::nanoTime), new Followers());
