@@ -1,0 +1,345 @@
+#!/usr/bin/env python3
+"""Writes the data directories that the compatibility tests open. See docs/compatibility.md.
+
+Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER
+
+The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
+archive holds the resulting directories and expected.json, which lists requests and the release's responses.
+It needs Linux and the Python standard library.
+"""
+
+import json
+import random
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.error
+import urllib.request
+import zipfile
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+RowId = int | str
+
+# The cluster's metadata stores its members' addresses. No other test uses this loopback address.
+HOST = "127.76.0.1"
+NODE_PORT = 8590
+SHARD_PORTS = {"sg0-primary": 8591, "sg0-replica": 8592, "sg1-primary": 8593}
+COORDINATOR_PORT = 8594
+DATABASE = "released"
+DIMENSION = 8
+GRAPH_ROWS_PER_GROUP = 2_200  # A node builds no graph for fewer than 2,048 rows.
+TIMEOUT_SECONDS = 180
+HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def uri(port: int) -> str:
+    return f"http://{HOST}:{port}"
+
+
+def send(port: int, path: str, body: Json | bytes | None = None, key: str | None = None) -> bytes:
+    headers = {"Content-Type": "application/octet-stream" if isinstance(body, bytes) else "application/json"}
+    if key:
+        headers["Idempotency-Key"] = key
+    data = json.dumps(body).encode() if isinstance(body, dict) else body
+    try:
+        with HTTP.open(urllib.request.Request(uri(port) + path, data, headers), timeout=TIMEOUT_SECONDS) as response:
+            return bytes(response.read())
+    except urllib.error.HTTPError as error:
+        raise OSError(f"{path} on port {port} returned {error.code}: {error.read().decode()}") from error
+
+
+def call(port: int, path: str, body: Json | bytes | None = None, key: str | None = None) -> Json:
+    return dict(json.loads(send(port, path, body, key))["params"])
+
+
+def metric(port: int, name: str) -> int:
+    """Returns the sum of all series of a metric."""
+    series = [line.rsplit(" ", 1) for line in send(port, "/metrics").decode().splitlines() if line[:1] != "#"]
+    return int(sum(float(value) for labelled, value in series if labelled.split("{")[0] == name))
+
+
+def require(condition: bool, problem: str) -> None:
+    if not condition:
+        raise RuntimeError(problem)
+
+
+def wait_until(what: str, condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    cause = "the condition is false"
+    while time.monotonic() < deadline:
+        try:
+            if condition():
+                return
+        except OSError as error:
+            cause = str(error)
+        time.sleep(0.2)
+    raise TimeoutError(f"timed out waiting until {what}: {cause}")
+
+
+@dataclass
+class Servers:
+    """The running processes of the release, by port."""
+
+    release: Path
+    folder: Path
+    running: dict[int, subprocess.Popen[bytes]] = field(default_factory=dict)
+
+    def start(self, port: int, *flags: str) -> None:
+        command = [str(self.release / "bin/lynse"), "serve", "--host", HOST, "--port", str(port), *flags]
+        self.running[port] = subprocess.Popen([*command, "--log-level", "error"], cwd=self.folder)
+
+    def await_ready(self) -> None:
+        def ready() -> bool:
+            require(all(process.poll() is None for process in self.running.values()), "a server exited")
+            return all(send(port, "/readyz") for port in self.running)
+
+        wait_until("all servers are ready", ready)
+
+    def stop(self) -> None:
+        """Stops the servers cleanly, which commits Lucene segments and writes a Raft snapshot."""
+        for process in self.running.values():
+            process.terminate()
+        self.await_exit()
+
+    def kill(self) -> None:
+        for process in self.running.values():
+            process.kill()
+        self.await_exit()
+
+    def await_exit(self) -> None:
+        for process in self.running.values():
+            process.wait(TIMEOUT_SECONDS)
+        self.running.clear()
+
+
+@dataclass
+class Collection:
+    """A collection on a server, with a model of the rows that it must hold."""
+
+    port: int
+    name: str
+    rows: dict[RowId, tuple[list[float], Json]] = field(default_factory=dict)
+    deleted: set[RowId] = field(default_factory=set)
+    keyed_writes: list[Json] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.random = random.Random(self.name)
+
+    def request(self, **arguments: Any) -> Json:
+        return {"database_name": DATABASE, "collection_name": self.name, **arguments}
+
+    def call(self, path: str, **arguments: Any) -> Json:
+        return call(self.port, path, self.request(**arguments))
+
+    def create(self, dtype: str) -> None:
+        self.call("/required_collection", dim=DIMENSION, dtypes=dtype, description=f"{dtype} rows, Größe 八")
+
+    def vector(self) -> list[float]:
+        """Returns components that float16 represents exactly."""
+        return [self.random.randint(-255, 255) / 256 for _ in range(DIMENSION)]
+
+    def fields(self) -> Json:
+        number = len(self.rows)
+        fields: Json = {"n": number, "group": f"g{number % 7}"}
+        if number % 20 == 0:
+            fields |= {"ratio": number + 0.5, "flag": number % 40 == 0, "none": None, "text": "Größe 八 🙂",
+                       "large": 2**53 + 1, "negative": -number, "list": [1, "two", [3.5]], "object": {"a": {"b": 1}}}
+        return fields
+
+    def write(self, path: str, ids: list[RowId], key: str | None = None) -> None:
+        for row_id in ids:
+            self.rows[row_id] = (self.vector(), self.fields())
+        body = self.request(ids=ids, vectors=[self.rows[i][0] for i in ids], fields=[self.rows[i][1] for i in ids])
+        response = call(self.port, path, body, key)
+        if key:
+            self.keyed_writes.append({"path": path, "key": key, "request": body, "response": response})
+
+    def add_with_generated_ids(self, count: int) -> None:
+        vectors = [self.vector() for _ in range(count)]
+        query = f"database_name={DATABASE}&collection_name={self.name}&dim={DIMENSION}&n_vectors={count}"
+        body = b"".join(struct.pack(f"<{DIMENSION}f", *vector) for vector in vectors)
+        call(self.port, f"/bulk_add_binary?{query}", body)
+        ids = sorted(set(self.call("/query", return_ids_only=True)["result"]) - set(self.rows))
+        self.rows |= {row_id: (vector, {}) for row_id, vector in zip(ids, vectors, strict=True)}
+
+    def delete(self, ids: list[RowId]) -> None:
+        self.call("/delete", ids=ids)
+        self.deleted |= set(ids)
+
+    def restore(self, ids: list[RowId]) -> None:
+        self.call("/restore", ids=ids)
+        self.deleted -= set(ids)
+
+    def record(self) -> list[Json]:
+        """Verifies the stored rows against the model, and returns requests with the release's responses."""
+        vectors, ids, fields = self.call("/query_vectors")["result"]
+        stored = {i: (struct.pack(f"{DIMENSION}f", *v), f or {}) for i, v, f in zip(ids, vectors, fields, strict=True)}
+        model = {i: (struct.pack(f"{DIMENSION}f", *v), f) for i, (v, f) in self.rows.items()}
+        require(stored == model, f"{self.name} does not hold the rows that were written")
+        require(set(self.call("/list_deleted_ids")["ids"]) == self.deleted, f"{self.name} has other deleted rows")
+        reads: list[tuple[str, Json]] = [(path, {}) for path in (
+            "/query_vectors", "/list_deleted_ids", "/stats", "/index_mode", "/list_fields", "/get_collection_config")]
+        reads.append(("/query", {"filter_ids": list(self.rows)[::25]}))  # Depends on the routing of ids to groups.
+        reads.append(("/query", {"where": "n < 30 AND \"group\" = 'g3'"}))
+        # The wide beam makes an HNSW search return the exact result, however the graph is traversed.
+        search = {"k": 5, "nprobe": 400, "return_fields": True}
+        reads += [("/search", {"vector": self.rows[i][0], **search}) for i in sorted(self.deleted, key=str)]
+        reads += [("/search", {"vector": self.vector(), **search}) for _ in range(5)]
+        reads.append(("/search", {"vector": self.vector(), "where": "n >= 10", **search}))
+        return self.keyed_writes + [exchange(self.port, path, self.request(**more)) for path, more in reads]
+
+
+def exchange(port: int, path: str, request: Json) -> Json:
+    return {"path": path, "request": request, "response": call(port, path, request)}
+
+
+def mixed_ids(start: int, end: int) -> list[RowId]:
+    return [n if n % 2 == 0 else f"row-{n}-é" for n in range(start, end)]
+
+
+class Workload:
+    """The writes that both fixtures receive."""
+
+    def __init__(self, port: int, groups: int) -> None:
+        self.port = port
+        self.graph_rows = GRAPH_ROWS_PER_GROUP * groups
+        self.graphs = [Collection(port, "hnsw32"), Collection(port, "hnsw16")]
+        self.flat = [Collection(port, "flat32"), Collection(port, "flat16")]
+        self.generated = Collection(port, "generated")
+        self.late = Collection(port, "log_only")
+
+    def write_flushed_part(self) -> None:
+        call(self.port, "/create_database", {"database_name": DATABASE})
+        for collection in self.graphs + self.flat:
+            collection.create("float16" if collection.name.endswith("16") else "float32")
+            collection.write("/add", mixed_ids(0, self.graph_rows if collection in self.graphs else 60))
+            collection.write("/add", [2**40, "7"], key="flushed")
+        self.graphs[0].call("/build_index", index_mode="HNSW-L2")
+        self.graphs[1].call("/build_index", index_mode="HNSW-COS")
+        self.flat[1].call("/build_index", index_mode="FLAT-L2")
+        for collection in self.graphs + self.flat:
+            collection.delete(mixed_ids(10, 14))
+        self.generated.create("float32")
+        self.generated.add_with_generated_ids(20)
+
+    def write_unflushed_part(self) -> None:
+        self.late.create("float16")
+        self.late.write("/add", mixed_ids(0, 40))
+        self.late.delete(mixed_ids(2, 4))
+        self.generated.add_with_generated_ids(5)
+        for collection in self.graphs + self.flat:
+            collection.write("/add", mixed_ids(10_000, 10_020), key="unflushed")
+            collection.write("/upsert", mixed_ids(20, 24))
+            collection.delete(mixed_ids(30, 32) + mixed_ids(10_000, 10_002))
+            collection.restore(mixed_ids(10, 12))
+
+    def record(self) -> list[Json]:
+        collections = [*self.graphs, *self.flat, self.generated, self.late]
+        listing = exchange(self.port, "/show_collections", {"database_name": DATABASE})
+        return [listing, *(recorded for collection in collections for recorded in collection.record())]
+
+
+def lucene_commits(folder: Path) -> set[Path]:
+    return set(folder.glob("*/collections/*/segments_*"))
+
+
+def finish(servers: Servers, workload: Workload, ports: dict[str, int], archive: Path, **more: Any) -> None:
+    """Writes the rows that stay in the log, kills the servers and archives their directories."""
+    folder = servers.folder
+    commits = lucene_commits(folder)
+    workload.write_unflushed_part()
+    exchanges = workload.record()
+    nodes = {}
+    for name, port in ports.items():
+        linked = metric(port, "lynse_index_linked_rows")
+        require(linked >= 2 * 2_048, f"{name} does not have two HNSW graphs")
+        require(metric(port, "lynse_index_builds_total") == 0, f"{name} did not load its graphs from disk")
+        nodes[name] = {"port": port, "linked_rows": linked, "last_lsn": metric(port, "lynse_last_lsn")}
+    servers.kill()
+    require(bool(commits) and commits == lucene_commits(folder), "the last writes were flushed; run the script again")
+    expected = {"host": HOST, "nodes": nodes, "exchanges": exchanges, **more}
+    (folder / "expected.json").write_text(json.dumps(expected, separators=(",", ":")))
+    with zipfile.ZipFile(archive, "x", zipfile.ZIP_DEFLATED, compresslevel=9) as output:
+        for path in sorted(folder.rglob("*")):
+            # The coordinator's lock file identifies the machine that ran this script.
+            if path.name != "cache.json.lock":
+                output.write(path, path.relative_to(folder))
+    print(f"{archive}: {archive.stat().st_size} bytes, {len(exchanges)} exchanges, {nodes}")
+
+
+def make_node(servers: Servers, archive: Path) -> None:
+    def start() -> None:
+        servers.start(NODE_PORT, "--data-dir", "node")
+        servers.await_ready()
+
+    workload = Workload(NODE_PORT, groups=1)
+    start()
+    workload.write_flushed_part()
+    servers.stop()
+    start()
+    workload.flat[0].call("/checkpoint")  # Pins a checkpoint, so that the directory also serves as a backup.
+    finish(servers, workload, {"node": NODE_PORT}, archive)
+
+
+def make_cluster(servers: Servers, archive: Path) -> None:
+    primary, replica, other = (uri(port) for port in SHARD_PORTS.values())
+    (servers.folder / "cluster.json").write_text(json.dumps({
+        "shard_groups": [{"name": "sg0", "primary": primary, "replicas": [replica]}, {"name": "sg1", "primary": other}],
+        "metadata_owners": [primary, replica, other],
+    }))
+
+    def info() -> Json:
+        return call(COORDINATOR_PORT, "/cluster_info?tables=false")
+
+    def in_sync() -> bool:
+        return not info()["degraded"]
+
+    def start() -> None:
+        for name, port in SHARD_PORTS.items():
+            servers.start(port, "--data-dir", name)
+        servers.start(COORDINATOR_PORT, "--role", "coordinator", "--cluster-config", "cluster.json",
+                      "--cluster-state", "cache.json")
+        servers.await_ready()
+        wait_until("the replica is in sync", in_sync)
+
+    def graphs_built() -> bool:
+        return all(metric(port, "lynse_index_linked_rows") >= 2 * 2_048 for port in SHARD_PORTS.values())
+
+    workload = Workload(COORDINATOR_PORT, groups=2)
+    start()
+    workload.write_flushed_part()
+    wait_until("every member has its graphs", graphs_built)
+    coordinator = servers.running.pop(COORDINATOR_PORT)  # Stops first, so that it promotes no replica.
+    coordinator.terminate()
+    coordinator.wait(TIMEOUT_SECONDS)
+    servers.stop()
+    start()
+    require(len(list(servers.folder.glob("*/metadata/*/sm/*.md5"))) >= 3, "a node has no Raft snapshot")
+    finish(servers, workload, SHARD_PORTS, archive, cluster_id=info()["cluster_id"])
+
+
+def main() -> None:
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    release, output = (Path(argument).resolve() for argument in sys.argv[1:])
+    output.mkdir(parents=True, exist_ok=True)
+    for name, make in (("node.zip", make_node), ("cluster.zip", make_cluster)):
+        if (output / name).exists():
+            print(f"{output / name} exists and is kept")
+            continue
+        with tempfile.TemporaryDirectory() as folder:
+            servers = Servers(release, Path(folder))
+            try:
+                make(servers, output / name)
+            finally:
+                servers.kill()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,135 @@
+package io.lynse.tests.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.lynse.tests.Api;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * An unpacked archive of {@code make_fixtures.py}.
+ *
+ * @param folder   contains the data directories that the release left when it was killed
+ * @param expected the state of each node before the kill, and requests with the release's responses
+ */
+record Fixture(Path folder, JsonNode expected) {
+
+    /** The folders under {@code released/}, one for each format version. */
+    static final List<String> VERSIONS = List.of("v1");
+
+    private static final String DATABASE = "released";
+    private static final int DIMENSION = 8;
+    private static final double SCORE_TOLERANCE = 1e-5;
+
+    static Fixture unpack(String version, String archive, Path folder) throws IOException {
+        try (var zip = FileSystems.newFileSystem(Pins.FOLDER.resolve(version).resolve(archive));
+                var paths = Files.walk(zip.getPath("/"))) {
+            for (Path path : paths.toList()) {
+                Path target = folder.resolve(path.toString().substring(1));
+                if (Files.isDirectory(path)) Files.createDirectories(target);
+                else Files.copy(path, target);
+            }
+        }
+        return new Fixture(folder, Api.JSON.readTree(folder.resolve("expected.json")));
+    }
+
+    /** Verifies that the node kept its whole log and loaded its HNSW graphs instead of rebuilding them. */
+    void assertRecovered(String name, Server node) throws IOException {
+        JsonNode released = expected.required("nodes").required(name);
+        assertThat(node.metric("lynse_quarantined")).as(name).isZero();
+        assertThat(node.metric("lynse_unavailable_collections")).as(name).isZero();
+        assertThat(node.metric("lynse_last_lsn")).as(name).isGreaterThanOrEqualTo(released.get("last_lsn").asLong());
+        assertThat(node.metric("lynse_index_linked_rows")).as(name)
+                .isGreaterThanOrEqualTo(released.get("linked_rows").asLong());
+        assertThat(node.metric("lynse_index_builds_total")).as(name).isZero();
+    }
+
+    /**
+     * Repeats the recorded requests to the selected paths. They read every row, search, and retry writes whose
+     * idempotency keys are stored. A response may have more keys than the recorded one.
+     */
+    void assertSameResponses(Api api, Predicate<String> paths) throws IOException {
+        List<JsonNode> exchanges = expected.required("exchanges").valueStream()
+                .filter(exchange -> paths.test(exchange.get("path").asString())).toList();
+        assertThat(exchanges).isNotEmpty();
+        for (JsonNode exchange : exchanges) {
+            String path = exchange.get("path").asString();
+            var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+            if (exchange.has("key")) headers.put("Idempotency-Key", exchange.get("key").asString());
+            String what = path + " " + exchange.get("request");
+            byte[] request = Api.JSON.writeValueAsBytes(exchange.get("request"));
+            JsonNode response = api.send("POST", path, headers, request).orFail(what).params();
+            assertContains(response, exchange.get("response"), what, "");
+        }
+    }
+
+    private static void assertContains(JsonNode actual, JsonNode expected, String request, String pointer) {
+        if (actual.equals(expected)) return;
+        String where = pointer + " in the response to " + request;
+        if (expected.isObject() && !expected.isEmpty()) {
+            for (String key : expected.propertyNames()) {
+                assertContains(actual.path(key), expected.get(key), request, pointer + "/" + key);
+            }
+        } else if (expected.isArray() && actual.isArray()) {
+            assertThat(actual.size()).as("length of %s", where).isEqualTo(expected.size());
+            for (int i = 0; i < expected.size(); i++) {
+                assertContains(actual.get(i), expected.get(i), request, pointer + "/" + i);
+            }
+        } else if (pointer.contains("/scores/")) {
+            assertThat(actual.asDouble()).as("%s", where).isCloseTo(expected.asDouble(), within(SCORE_TOLERANCE));
+        } else {
+            assertThat(actual.toString()).as("%s", where).isEqualTo(expected.toString());
+        }
+    }
+
+    /** Adds rows to every collection, and flushes them into the segments that the release wrote. */
+    void writeNewRows(Api api) throws IOException {
+        for (String collection : collections()) {
+            api.call("/add", request(collection, Map.of("ids", List.of("new"),
+                    "vectors", List.of(newVector()), "fields", List.of(Map.of("n", 123_456)))));
+        }
+        // A generated id must not collide with one that the release generated.
+        int before = api.call("/query", request("generated", Map.of())).get("result").size();
+        byte[] vector = ByteBuffer.allocate(DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN).putFloat(1).array();
+        String query = "?database_name=" + DATABASE + "&collection_name=generated&n_vectors=1&dim=" + DIMENSION;
+        api.postBinary("/bulk_add_binary" + query, vector).orFail("/bulk_add_binary");
+        assertThat(api.call("/query", request("generated", Map.of())).get("result").size()).isEqualTo(before + 1);
+        for (String collection : collections()) api.call("/flush", request(collection, Map.of()));
+    }
+
+    /** Verifies that each collection's new row is the nearest neighbour of its own vector. */
+    void assertNewRows(Api api) throws IOException {
+        for (String collection : collections()) {
+            Map<String, ?> search = Map.of("vector", newVector(), "k", 1, "return_fields", true);
+            JsonNode items = api.call("/search", request(collection, search)).get("items");
+            assertThat(items.at("/ids/0").asString()).as(collection).isEqualTo("new");
+            assertThat(items.at("/fields/0/n").asInt()).as(collection).isEqualTo(123_456);
+        }
+    }
+
+    /** The components of all released rows are below 1. */
+    private static List<Double> newVector() {
+        return Collections.nCopies(DIMENSION, 2.0);
+    }
+
+    private List<String> collections() {
+        return expected.requiredAt("/exchanges/0/response/collections").valueStream().map(JsonNode::asString).toList();
+    }
+
+    private static Map<String, Object> request(String collection, Map<String, ?> arguments) {
+        var request = new HashMap<String, Object>(arguments);
+        request.putAll(Map.of("database_name", DATABASE, "collection_name", collection));
+        return request;
+    }
+}

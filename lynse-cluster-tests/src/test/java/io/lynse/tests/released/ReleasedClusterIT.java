@@ -1,0 +1,135 @@
+package io.lynse.tests.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.tests.Api;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Opens the directories of a released cluster: two shard groups, one with a replica, and three metadata owners.
+ *
+ * <p>The metadata stores the members' addresses, so the nodes cannot choose free ports. They listen on a loopback
+ * address that no other test uses. Concurrent runs of this test take turns by binding {@link #LOCK_PORT} there.
+ */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address other than 127.0.0.1")
+class ReleasedClusterIT {
+
+    private static final int LOCK_PORT = 8599;
+    private static final Set<String> METADATA_PATHS = Set.of("/show_collections", "/index_mode");
+
+    @TempDir Path folder;
+    private final List<Server> running = new ArrayList<>();
+
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
+    void aClusterOpensFromItsDirectories(String version) throws IOException {
+        Fixture fixture = Fixture.unpack(version, "cluster.zip", folder);
+        String host = fixture.expected().required("host").asString();
+        try (ServerSocket _ = lock(host)) {
+            try {
+                verify(fixture, host);
+            } finally {
+                stopAll();
+            }
+        }
+    }
+
+    private void verify(Fixture fixture, String host) throws IOException {
+        // No node runs yet, so these responses come from the coordinator's cache.
+        Server cached = startCoordinator("cache.json");
+        fixture.assertSameResponses(cached.api(), METADATA_PATHS::contains);
+
+        var nodes = new LinkedHashMap<String, Server>();
+        for (var entry : fixture.expected().required("nodes").properties()) {
+            Path directory = folder.resolve(entry.getKey());
+            Files.delete(directory.resolve("node.place")); // An upgrade in place: see ReleasedNodeIT.
+            Server node = Server.node(directory, host, entry.getValue().get("port").asInt());
+            running.add(node);
+            nodes.put(entry.getKey(), node);
+            // Checked at once, before the cluster could rebuild a replica that failed to open.
+            fixture.assertRecovered(entry.getKey(), node);
+        }
+        awaitHealthy(fixture, cached.api());
+        assertSameResponses(fixture, cached.api());
+
+        // This coordinator has no cache, so its metadata comes from the Raft snapshots and logs.
+        cached.close();
+        Server coordinator = startCoordinator("new-cache.json");
+        Api api = coordinator.api();
+        awaitHealthy(fixture, api);
+        String replica = Objects.requireNonNull(nodes.get("sg0-replica")).api().base();
+        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            api.post("/cluster/switchover", Map.of("group", "sg0", "to", replica));
+            assertThat(info(api).at("/shard_groups/0/primary").asString()).isEqualTo(replica);
+        });
+        awaitHealthy(fixture, api);
+        assertSameResponses(fixture, api);
+
+        fixture.writeNewRows(api);
+        fixture.assertNewRows(api);
+        api.decided("/required_collection", Map.of("database_name", "released", "collection_name", "new", "dim", 2));
+
+        Pins.assertOffered("coordinator-routes.txt", coordinator.routes());
+        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO)
+                .untilAsserted(() -> Pins.assertOffered("coordinator-metrics.txt", coordinator.metricNames()));
+    }
+
+    /** Retries, because a slow machine can cause an election at any time. The requests change nothing. */
+    private static void assertSameResponses(Fixture fixture, Api api) {
+        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO).pollInSameThread()
+                .untilAsserted(() -> fixture.assertSameResponses(api, _ -> true));
+    }
+
+    private static void awaitHealthy(Fixture fixture, Api api) {
+        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            JsonNode info = info(api);
+            assertThat(info.get("cluster_id").asString()).isEqualTo(fixture.expected().get("cluster_id").asString());
+            assertThat(info.get("degraded_reasons").toString()).isEqualTo("[]");
+        });
+    }
+
+    private static JsonNode info(Api api) throws IOException {
+        return api.get("/cluster_info?tables=false").orFail("/cluster_info").params();
+    }
+
+    private Server startCoordinator(String cache) {
+        Server coordinator = Server.coordinator(folder.resolve("cluster.json"), folder.resolve(cache));
+        running.addFirst(coordinator);
+        return coordinator;
+    }
+
+    /** Stops the coordinator first, so that the nodes do not wait for a switchover. */
+    private void stopAll() {
+        if (!running.isEmpty()) running.removeFirst().close();
+        running.stream().map(node -> CompletableFuture.runAsync(node::close, Thread::startVirtualThread)).toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    /** The operating system releases this lock if the JVM dies. */
+    private static ServerSocket lock(String host) {
+        return await("another run of this test to release " + host + ":" + LOCK_PORT)
+                .atMost(Duration.ofMinutes(20)).pollDelay(Duration.ZERO).pollInSameThread()
+                .ignoreException(BindException.class)
+                .until(() -> new ServerSocket(LOCK_PORT, 1, InetAddress.getByName(host)), ServerSocket::isBound);
+    }
+}

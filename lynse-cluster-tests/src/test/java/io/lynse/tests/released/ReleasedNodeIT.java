@@ -1,0 +1,48 @@
+package io.lynse.tests.released;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Opens the data directory of a released single node. */
+class ReleasedNodeIT {
+
+    @TempDir Path folder;
+
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
+    void aDirectoryOpensAfterAnUpgradeInPlace(String version) throws IOException {
+        Fixture fixture = Fixture.unpack(version, "node.zip", folder);
+        Path directory = folder.resolve("node");
+        // This file records an inode. With it, the node would treat the unpacked directory as a restored backup.
+        Files.delete(directory.resolve("node.place"));
+
+        try (Server node = Server.node(directory)) {
+            fixture.assertRecovered("node", node);
+            fixture.assertSameResponses(node.api(), _ -> true);
+            fixture.writeNewRows(node.api());
+            fixture.assertNewRows(node.api());
+            Pins.assertOffered("node-routes.txt", node.routes());
+            Pins.assertOffered("node-metrics.txt", node.metricNames());
+        }
+        try (Server restarted = Server.node(directory)) {
+            fixture.assertNewRows(restarted.api());
+            fixture.assertSameResponses(restarted.api(), Set.of("/query", "/list_deleted_ids")::contains);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
+    void aBackupOpensFromItsPinnedCheckpoint(String version) throws IOException {
+        Fixture fixture = Fixture.unpack(version, "node.zip", folder);
+
+        try (Server node = Server.node(folder.resolve("node"))) {
+            fixture.assertRecovered("node", node);
+            fixture.assertSameResponses(node.api(), _ -> true);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Verifies the two promises of docs/compatibility.md against data and interface lists from released builds. */
+@NullMarked
+package io.lynse.tests.released;
+
+import org.jspecify.annotations.NullMarked;
