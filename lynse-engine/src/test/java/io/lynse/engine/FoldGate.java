@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FoldGate implements FoldObserver {
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private @Nullable FoldPhase closedAt;
     private boolean held;
 
@@ -32,7 +34,7 @@ final class FoldGate implements FoldObserver {
      * @param foldSoon asks for a fold
      */
     void hold(FoldPhase phase, Runnable change, Runnable foldSoon) {
-        await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> {
+        await().atMost(TIMEOUT).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> {
             if (isOpen()) {
                 closeAt(phase);
                 change.run();

@@ -61,6 +61,7 @@ import java.util.zip.GZIPOutputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -235,7 +236,18 @@ class CoordinatorsIT {
     }
 
     @Test
+    void aControlRequestIsRejectedWithoutALeader() {
+        assertRejectedWithoutALeader();
+    }
+
+    @Test
+    @Tag("long") // asserts a duration
     void whereNobodyCanLeadItSaysSoInTime() {
+        assertThat(assertRejectedWithoutALeader()).isLessThan(Duration.ofSeconds(10));
+    }
+
+    /** Returns how long the rejected request took. */
+    private Duration assertRejectedWithoutALeader() {
         metadata.silence(true);
         // The leader gives up before the standby does: in between the one sends the request on, and the other does not do it.
         await().atMost(Duration.ofSeconds(60)).until(() -> !leader.status().at("/leads").asBoolean());
@@ -243,7 +255,7 @@ class CoordinatorsIT {
         HttpResponse<String> answer = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(JsonMapper.shared().readTree(answer.body()).at("/error").asString()).startsWith("no active coordinator leader is available");
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(10));
+        return Duration.ofNanos(System.nanoTime() - before);
     }
 
     @Test

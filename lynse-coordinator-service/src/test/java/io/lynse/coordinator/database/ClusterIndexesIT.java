@@ -54,7 +54,7 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
     void aGroupThatHasNotHeardOfAnotherMetricScoresByItAllTheSame() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.feel(Mood.HAS_NO_ROOM);
-        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE, Deadline.after(Duration.ofSeconds(1))))
+        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE, FakeCluster.expiringDeadline()))
                 .hasMessageContaining("no room").hasMessageContaining("the change is recorded");
 
         var nearest = new Query(new float[] {1, 0}, new Query.Options(5, false, 0));

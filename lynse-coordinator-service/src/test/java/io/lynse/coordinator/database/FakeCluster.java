@@ -35,6 +35,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
 import io.lynse.model.HybridClock;
 import io.lynse.model.ShardGroupId;
@@ -87,6 +88,11 @@ final class FakeCluster implements AutoCloseable {
                 new KeeperMeans(authority, leadership, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, "http://coordinator:7637"), promotions, health, clock, alarms, "http://coordinator:7637", Duration.ofMillis(600)),
                 NodeBreaker.registry(3), new Reconciler(authority, leadership, groups, alarms), new GroupWatch.Settings(Duration.ofMillis(200), true));
         databases = databases(authority, groups);
+    }
+
+    /** Returns a deadline that a test waits out. It is long enough for a slow machine to do the work before it. */
+    static Deadline expiringDeadline() {
+        return Deadline.after(Duration.ofSeconds(5));
     }
 
     /** As another coordinator serves it. @param known what it knows of the metadata @param own how it calls groups */

@@ -16,7 +16,6 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
-import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Epoch;
 import io.lynse.model.Ids;
@@ -31,7 +30,6 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -180,7 +178,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aWriteThatIsNeverConfirmedIsUnknownAtItsDeadline() {
         cluster.a.feel(Mood.BREAKS_AFTER);
         assertThatThrownBy(() -> cluster.databases.write(
-                        DOCS, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), Deadline.after(Duration.ofSeconds(3))))
+                        DOCS, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class)
                 .extracting(failed -> ((LynseException) failed).error()).asInstanceOf(type(LynseError.PartialWrite.class))
                 .satisfies(partial -> {
@@ -221,11 +219,11 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aGroupThatWasAwayCatchesUpOnWhatWasDeclaredAndDropped() {
         var later = new CollectionName("db", "later");
         cluster.a.stop();
-        assertThatThrownBy(() -> cluster.databases.open(later, UNFIXED, false, Deadline.after(Duration.ofMillis(500))))
+        assertThatThrownBy(() -> cluster.databases.open(later, UNFIXED, false, FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).as("it is there, and no refusal").isInstanceOf(LynseError.OutcomeUnknown.class))
                 .hasMessageContaining("shard group sg0");
         assertThat(cluster.databases.exists(later)).isTrue();
-        cluster.databases.drop(DOCS, Deadline.after(Duration.ofMillis(500)));
+        cluster.databases.drop(DOCS, FakeCluster.expiringDeadline());
         cluster.a.start();
         await().untilAsserted(() -> assertThat(cluster.a.names()).containsExactly("db/later"));
         cluster.databases.write(later, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
@@ -236,7 +234,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         add(Ids.range(0, 20), vectors(20));
         cluster.databases.setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 16)), soon());
         cluster.a.feel(Mood.REFUSES_BEFORE);
-        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 32)), Deadline.after(Duration.ofMillis(500))))
+        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 32)), FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class).hasMessageContaining("shard group sg0");
         cluster.a.feel(Mood.NORMAL);
         await().untilAsserted(() -> assertThat(cluster.a.indexParameters(cluster.id(DOCS)).getM()).isEqualTo(32));

@@ -24,7 +24,6 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +39,6 @@ import org.junit.jupiter.api.Test;
 /** Writes with a client's key through a coordinator, over two groups. */
 class KeyedWritesIT extends DocsOverTwoGroups {
 
-    private static final Duration SHORT = Duration.ofSeconds(3); // all of it is waited for
     private static final Ids TWENTY = Ids.range(0, 20);
 
     @Test
@@ -107,7 +105,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     void aRepeatTellsWhatBecameOfAWriteWhoseAnswerWasLost() {
         cluster.a.feel(Mood.BREAKS_AFTER);
         IdempotencyKey key = keyOf(FakeCluster.SG1);
-        assertThatThrownBy(() -> generate(20, key, Deadline.after(SHORT))).isInstanceOfSatisfying(LynseException.class, failed ->
+        assertThatThrownBy(() -> generate(20, key, FakeCluster.expiringDeadline())).isInstanceOfSatisfying(LynseException.class, failed ->
                 assertThat(failed.error()).isInstanceOfSatisfying(LynseError.PartialWrite.class, partial -> assertThat(partial.unknown()).isNotEmpty()));
         cluster.a.feel(Mood.NORMAL);
         Ids ids = generate(20, key);
@@ -120,7 +118,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         cluster.a.feel(Mood.BREAKS_AFTER);
         Ids ids = Ids.of(idIn(FakeCluster.SG1));
         assertThatThrownBy(() -> cluster.databases.write(
-                        DOCS, batch(ids, WriteKind.ADD, 1), keyOf(FakeCluster.SG0), RequestMemory.unbounded(), Deadline.after(SHORT)))
+                        DOCS, batch(ids, WriteKind.ADD, 1), keyOf(FakeCluster.SG0), RequestMemory.unbounded(), FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
         assertThat(rows()).isZero();
         cluster.a.feel(Mood.NORMAL);

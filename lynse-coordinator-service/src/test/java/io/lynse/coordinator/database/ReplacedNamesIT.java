@@ -7,7 +7,6 @@ import io.lynse.coordinator.shardclient.FakeShard.Mood;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
-import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Reading;
@@ -31,9 +30,9 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
     void whatIsMadeAnewInPartIsSaidToBe() {
         cluster.a.feel(Mood.REFUSES_BEFORE);
 
-        refusal(() -> cluster.databases.open(DOCS, UNFIXED, true, Deadline.after(Duration.ofSeconds(1)))).isInstanceOf(LynseError.OutcomeUnknown.class)
+        refusal(() -> cluster.databases.open(DOCS, UNFIXED, true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
                 .extracting(LynseError::message).asString().contains("a repeat drops what is there by then").contains("shard group sg0");
-        refusal(() -> cluster.databases.create("db", true, Deadline.after(Duration.ofSeconds(1)))).isInstanceOf(LynseError.OutcomeUnknown.class);
+        refusal(() -> cluster.databases.create("db", true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class);
     }
 
     /** The next id is the other collection's: its rows would show under the new name, and go with it. */
@@ -56,7 +55,7 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
         cluster.databases.mark(DOCS, Ids.range(0, 20), true, null, soon());
         cluster.a.feel(Mood.REFUSES_BEFORE);
 
-        refusal(() -> cluster.databases.compact(DOCS, Deadline.after(Duration.ofSeconds(1)))).isInstanceOf(LynseError.OutcomeUnknown.class)
+        refusal(() -> cluster.databases.compact(DOCS, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
                 .extracting(LynseError::message).asString().contains("shard group sg0");
     }
 }

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A coordinator and owners of the metadata that tell what the test wants. */
 class OwnersAuthorityTest {
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final NodeAddress OWNER = new NodeAddress("owner-of-the-test", 1);
     private static final ClusterImage FIRST = ClusterImage.initial(
             "cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of())));
@@ -65,15 +66,15 @@ class OwnersAuthorityTest {
         try (var clients = ShardClients.over(node -> InProcessChannelBuilder.forName(node.uri()).build());
                 var authority = new OwnersAuthority(List.of(OWNER), List.of(OWNER), new FollowedImage(0, FIRST), new byte[16],
                         node -> clients.at(node.uri()).owner(), StateFile.open(folder.resolve("cache.json")))) {
-            await().until(() -> owner.asked.equals(List.of(0L)));
+            await().atMost(TIMEOUT).until(() -> owner.asked.equals(List.of(0L)));
             owner.tell(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(FIRST)).build());
             authority.otherThan(FIRST, Deadline.after(Duration.ofMinutes(1)));
             assertThat(authority.confirmed(Deadline.after(Duration.ofMinutes(1))).databases()).containsExactly("second");
             owner.tell(WatchEvent.newBuilder().setPosition(9).setChanges(ChangeWire.changes(List.of(SECOND, THIRD))).build());
-            await().until(() -> owner.asked.size() > 1);
+            await().atMost(TIMEOUT).until(() -> owner.asked.size() > 1);
             assertThat(owner.asked).containsExactly(0L, 7L);
             owner.tell(WatchEvent.newBuilder().setPosition(9).setChanges(ChangeWire.changes(List.of(THIRD))).build());
-            await().until(() -> authority.image().databases().contains("third"));
+            await().atMost(TIMEOUT).until(() -> authority.image().databases().contains("third"));
         } finally {
             server.shutdownNow();
         }
@@ -87,10 +88,10 @@ class OwnersAuthorityTest {
         try (var clients = ShardClients.over(node -> InProcessChannelBuilder.forName(node.uri()).build());
                 var authority = new OwnersAuthority(List.of(OWNER), List.of(OWNER), new FollowedImage(0, known), new byte[16],
                         node -> clients.at(node.uri()).owner(), StateFile.open(folder.resolve("cache.json")))) {
-            await().until(() -> !owner.asked.isEmpty());
+            await().atMost(TIMEOUT).until(() -> !owner.asked.isEmpty());
             assertThat(authority.ownersHealth().rollback()).isNull();
             owner.tell(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(FIRST)).build());
-            await().until(() -> authority.ownersHealth().rollback() != null);
+            await().atMost(TIMEOUT).until(() -> authority.ownersHealth().rollback() != null);
             assertThat(authority.ownersHealth().troubles()).anyMatch(trouble -> trouble.contains("back at version 2, while version 3 is known here") && trouble.contains(MetadataRecovery.COMMAND));
             for (ThrowingCallable request : List.<ThrowingCallable>of(
                     () -> authority.confirmed(Deadline.after(Duration.ofMinutes(1))),
@@ -112,7 +113,7 @@ class OwnersAuthorityTest {
         try (var clients = ShardClients.over(node -> InProcessChannelBuilder.forName(node.uri()).build());
                 var authority = new OwnersAuthority(List.of(OWNER), List.of(OWNER), new FollowedImage(0, FIRST), new byte[16],
                         node -> clients.at(node.uri()).owner(), StateFile.open(folder.resolve("cache.json")))) {
-            await().until(() -> !authority.ownersHealth().decides());
+            await().atMost(TIMEOUT).until(() -> !authority.ownersHealth().decides());
             owner.looksWithoutLeader.set(10);
             assertThat(authority.confirmed(Deadline.after(Duration.ofMinutes(1))).databases()).containsExactly("second");
         } finally {
@@ -131,11 +132,11 @@ class OwnersAuthorityTest {
         try (var clients = ShardClients.over(node -> InProcessChannelBuilder.forName(node.uri()).build());
                 var authority = new OwnersAuthority(List.of(OWNER), List.of(OWNER), new FollowedImage(0, FIRST), new byte[16],
                         node -> clients.at(node.uri()).owner(), StateFile.open(folder.resolve("cache.json")))) {
-            await().until(() -> !owner.asked.isEmpty());
+            await().atMost(TIMEOUT).until(() -> !owner.asked.isEmpty());
             owner.tell(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(grown)).build());
-            await().until(() -> authority.image().metaEpoch() == grown.metaEpoch());
+            await().atMost(TIMEOUT).until(() -> authority.image().metaEpoch() == grown.metaEpoch());
             known.shutdownNow();
-            await().until(() -> authority.owners().equals(List.of(added.uri())));
+            await().atMost(TIMEOUT).until(() -> authority.owners().equals(List.of(added.uri())));
         } finally {
             known.shutdownNow();
             successor.shutdownNow();

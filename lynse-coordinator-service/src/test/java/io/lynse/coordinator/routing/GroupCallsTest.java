@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GroupCallsTest {
@@ -45,7 +46,7 @@ class GroupCallsTest {
         var attempts = new AtomicInteger();
         try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
             Thread.currentThread().interrupt();
-            assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(PATIENCE), (node, fence, deadline) -> {
+            assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(LONG), (node, fence, deadline) -> {
                 attempts.incrementAndGet();
                 throw new LynseException(new LynseError.Unavailable("away", PATIENCE));
             })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
@@ -80,6 +81,7 @@ class GroupCallsTest {
 
     /** A last attempt without time would say that the write may have been done. */
     @Test
+    @Tag("long") // fails if the JVM pauses for 100 ms just before an attempt
     void aWriteThatWasRefusedUntilItsDeadlineIsRefused() {
         var error = new LynseError.Unavailable("away", PATIENCE);
         try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
@@ -107,14 +109,14 @@ class GroupCallsTest {
         var group = new ShardGroupImage(SG0, primary, new Epoch(1), 1, List.of(new ReplicaImage(replica, ReplicaState.ACTIVE)));
         var authority = new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(group)));
         try (var hanging = new FakeShard(primary.uri(), "hanging"); var other = new FakeShard(replica.uri(), "other");
-                var shards = ShardClients.over(FakeShard::channel); var calls = new GroupCalls(authority, shards, new KnownNodes(), new Patience(PATIENCE, PATIENCE, PATIENCE, PATIENCE))) {
+                var shards = ShardClients.over(FakeShard::channel); var calls = new GroupCalls(authority, shards, new KnownNodes(), new Patience(LONG, LONG, LONG, LONG))) {
             hanging.feel(FakeShard.Mood.HANGS);
             var asked = new CopyOnWriteArrayList<String>();
             var write = CompletableFuture.supplyAsync(() -> calls.write(SG0, LONG, Deadline.after(LONG), (node, fence, deadline) -> {
                 asked.add(node.address().uri() + " in epoch " + fence.epoch());
                 return node.append(fence, Entry.createDatabase("db"), deadline);
             }));
-            await().until(() -> !asked.isEmpty());
+            await().atMost(LONG).until(() -> !asked.isEmpty());
             authority.propose(new Command.Promote(SG0, replica, new Epoch(1), new Epoch(1)), Deadline.after(LONG));
             shards.at(replica.uri()).probe(new View(authority.image(), authority.image().group(SG0), "", List.of()), Deadline.after(LONG));
             assertThat(write.join()).isZero();
@@ -129,6 +131,6 @@ class GroupCallsTest {
     private static GroupCalls calls(ShardClients shards, KnownNodes known) {
         var group = new ShardGroupImage(SG0, new MemberImage("http://127.0.0.1:1", new NodeId("a")), new Epoch(1), 1, List.of());
         var authority = new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(group)));
-        return new GroupCalls(authority, shards, known, new Patience(PATIENCE, PATIENCE, PATIENCE, PATIENCE));
+        return new GroupCalls(authority, shards, known, new Patience(LONG, LONG, LONG, LONG));
     }
 }

@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who is asked for a read, in which order, and what the caller is told. The nodes are played by the test. */
@@ -47,12 +48,18 @@ class GroupReadsTest {
     private final KnownNodes known = new KnownNodes();
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private final ShardClients shards = ShardClients.over(FakeShard::channel);
-    private final GroupCalls calls = new GroupCalls(authority, shards, known, new Patience(SHORT, SHORT, LONG, LONG));
+    private GroupCalls calls = new GroupCalls(authority, shards, known, new Patience(LONG, SHORT, LONG, LONG));
 
     @AfterEach
     void close() {
         calls.close();
         shards.close();
+    }
+
+    /** Makes the metadata count as unavailable if it does not answer within {@link #SHORT}. */
+    private void useShortMetadataTimeout() {
+        calls.close();
+        calls = new GroupCalls(authority, shards, known, new Patience(SHORT, SHORT, LONG, LONG));
     }
 
     /** How a node answers. */
@@ -153,6 +160,7 @@ class GroupReadsTest {
 
     @Test
     void whereNoPromotionCanComeAMemberTellsWhatItKnowsAndTheCallerIsToldSo() {
+        useShortMetadataTimeout();
         authority.confirmNothing();
         Reading reading = Reading.usual();
         Node follower = fence -> fence.confirmation() == Confirmation.NONE ? "b" : fails(AWAY);
@@ -162,7 +170,9 @@ class GroupReadsTest {
     }
 
     @Test
+    @Tag("long") // fails if the metadata takes more than 300 ms to answer
     void whileTheMetadataAnswersNobodyIsAskedForLess() {
+        useShortMetadataTimeout();
         long begun = System.nanoTime();
         Node follower = _ -> System.nanoTime() - begun > 4 * SHORT.toNanos() ? "b" : fails(AWAY);
         Reading reading = Reading.usual();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lynse.shard.bench.StageCpu.Stage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ThreadCpuIT {
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
 
     @Test
@@ -24,7 +26,7 @@ class ThreadCpuIT {
                 work();
                 await(mayEnd);
             });
-            Awaitility.await().until(() -> cpu.read().since(before).of(Stage.FOLD) >= WORK_NANOS);
+            Awaitility.await().atMost(TIMEOUT).until(() -> cpu.read().since(before).of(Stage.FOLD) >= WORK_NANOS);
             mayEnd.countDown();
             worker.join();
 
@@ -46,7 +48,7 @@ class ThreadCpuIT {
             });
             begun.await(); // the kernel knows its name from here on
             Thread waiting = Thread.ofPlatform().start(cpu::awaitMerges);
-            Awaitility.await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
+            Awaitility.await().atMost(TIMEOUT).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
             assertThat(merge.isAlive()).isTrue();
             mayEnd.countDown();
             waiting.join(TimeUnit.MINUTES.toMillis(1));

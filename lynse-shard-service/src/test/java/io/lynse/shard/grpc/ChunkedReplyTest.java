@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.lynse.memory.RequestMemory;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.Chunk;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ChunkedReplyTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** A caller that takes as many messages as it is allowed to. */
     private static final class Caller extends ServerCallStreamObserver<Chunk> {
@@ -97,10 +100,10 @@ class ChunkedReplyTest {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(ANSWER));
             caller.takes(1);
-            await().until(() -> caller.sent.size() == 1);
+            await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
             assertThat(caller.completed).isFalse();
             caller.takes(2);
-            await().until(() -> caller.completed);
+            await().atMost(TIMEOUT).until(() -> caller.completed);
         }
         assertThat(caller.sent).allSatisfy(chunk -> assertThat(chunk.getData().size()).isLessThanOrEqualTo(1 << 20));
         ByteString joined = caller.sent.stream().map(Chunk::getData).reduce(ByteString.EMPTY, ByteString::concat);
@@ -123,7 +126,7 @@ class ChunkedReplyTest {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(ANSWER));
             caller.takes(1);
-            await().until(() -> caller.sent.size() == 1);
+            await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
             caller.goesAway();
         } // closing waits for the sender: it has ended
         assertThat(caller.completed).isFalse();

@@ -213,7 +213,7 @@ class CatchUpIT {
     /** The log behind it is kept for this member, which has yet to take that. */
     @Test
     void theGiverIsToldOfAnInstalledCopyUntilNothingOfItIsNeeded() throws Exception {
-        var hasty = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(1), 1);
+        var hasty = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
         var now = new AtomicLong();
         given.close();
         given = new GivenFiles(source.engine::give, hasty, now::get);

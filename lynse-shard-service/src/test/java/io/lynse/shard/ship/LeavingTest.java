@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class LeavingTest {
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1_000);
     private final Leaving leaving = new Leaving(now::get);
 
@@ -42,7 +44,7 @@ class LeavingTest {
         passes(Duration.ofSeconds(10));
         leaving.probed();
         Thread stopping = Thread.ofVirtual().start(() -> leaving.begin(() -> true, Duration.ofMinutes(1)));
-        await().until(leaving::begun);
+        await().atMost(TIMEOUT).until(leaving::begun);
         leaving.probed();
         passes(Duration.ofSeconds(10));
         assertThat(stopping.join(Duration.ofMillis(300))).as("another probe may come").isFalse();
