@@ -65,8 +65,13 @@
     <lynse.test.jvm>${lynse.jvm}</lynse.test.jvm>
     <!-- Of *IT and *E2E, which mostly start and wait: half the processor time. Kernels and benches, in engine and shard service, need the second compiler. -->
     <lynse.it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.it.jvm>
-    <lynse.test.excluded>long</lynse.test.excluded> <!-- tags of tests that take long where others look at the same; -Dlynse.test.excluded=none runs them -->
-    <lynse.test.forks>1</lynse.test.forks> <!-- JVMs that run *IT and *E2E at a time, and unit tests where those take minutes; 2 needs Maven itself on a JDK 25 -->
+
+    <!-- These defaults select the first test tier. The profiles below select the others: see CONTRIBUTING.md. -->
+    <lynse.test.excluded>long</lynse.test.excluded> <!-- Tags to skip, or "none". -->
+    <lynse.it.classes>**/*IT.java, **/*E2E.java</lynse.it.classes>
+    <lynse.it.tags>smoke</lynse.it.tags> <!-- A JUnit tag expression. -->
+    <!-- Test JVMs per module. More than 1 requires that Maven runs on JDK 25, as it then loads the test classes. -->
+    <lynse.test.forks>1</lynse.test.forks>
   </properties>
 
   <dependencyManagement>
@@ -146,6 +151,10 @@
     </pluginManagement>
     <plugins>
       <!-- mvn itself may run on JDK 17: everything is compiled and tested with the JDK 25 found here. -->
+      <!--
+        This plugin is not marked as thread-safe, and .mvn/jvm.config silences Maven's warning about that.
+        The parent module discovers the JDKs before any other module starts.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -217,6 +226,14 @@
         <configuration>
           <argLine>${lynse.test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <includes>
+            <include>**/*Test.java</include>
+          </includes>
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <exclude>**/PlantedBugsTest.java</exclude> <!-- Runs in the profile "integration". -->
+          </excludes>
+          <excludedGroups>${lynse.test.excluded}</excludedGroups>
         </configuration>
       </plugin>
       <plugin>
@@ -228,9 +245,9 @@
           <!-- Tests run against the classes; the runnable jar carries its own classifier. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes>
-            <include>**/*IT.java</include>
-            <include>**/*E2E.java</include>
+            <include>${lynse.it.classes}</include>
           </includes>
+          <groups>${lynse.it.tags}</groups>
           <excludedGroups>${lynse.test.excluded}</excludedGroups>
           <forkCount>${lynse.test.forks}</forkCount>
           <systemPropertyVariables>
@@ -250,6 +267,82 @@
     </plugins>
   </build>
   <profiles>
+    <!-- Second tier: the integration tests that the first tier does not run, and the planted bugs. -->
+    <profile>
+      <id>integration</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <lynse.it.classes>**/*IT.java, **/PlantedBugsTest.java</lynse.it.classes>
+        <lynse.it.tags>!smoke</lynse.it.tags>
+      </properties>
+    </profile>
+    <!-- Third tier: the end-to-end tests that the first tier does not run. -->
+    <profile>
+      <id>e2e</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <lynse.it.classes>**/*E2E.java</lynse.it.classes>
+        <lynse.it.tags>!smoke | long</lynse.it.tags>
+        <lynse.test.excluded>none</lynse.test.excluded>
+      </properties>
+    </profile>
+    <!-- Third tier: unit and integration tests tagged "long". -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <lynse.it.classes>**/*Test.java, **/*IT.java</lynse.it.classes>
+        <lynse.it.tags>long</lynse.it.tags>
+        <lynse.test.excluded>none</lynse.test.excluded>
+      </properties>
+    </profile>
+    <!-- -Dtest=NAME runs only the named tests, whatever their tier. -->
+    <profile>
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <it.test>none</it.test>
+        <lynse.test.excluded>none</lynse.test.excluded>
+        <lynse.it.tags>any() | none()</lynse.it.tags>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- -Dit.test=NAME does the same after the jars are packaged. -->
+    <profile>
+      <id>named-it</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <test>none</test>
+        <lynse.test.excluded>none</lynse.test.excluded>
+        <lynse.it.tags>any() | none()</lynse.it.tags>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- Tests the output of an earlier "mvn package" without linting, compiling or packaging it again. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <spring-boot.repackage.skip>true</spring-boot.repackage.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><skip>true</skip></configuration> <!-- Test sources. -->
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Only the simulation of replication runs; see lynse-cluster-tests. -->
     <profile>
       <id>simulation</id>

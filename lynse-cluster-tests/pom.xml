@@ -35,7 +35,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- .ci/run has histories and alerts run side by side by this; and most unit tests here keep one core busy, with no other module left to build. -->
+          <!-- Lets the profiles below run two classes at a time. -->
           <forkCount>${lynse.test.forks}</forkCount>
         </configuration>
       </plugin>
@@ -58,7 +58,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>LinearizabilityIT</test>
+        <test>LinearizabilityRun</test>
       </properties>
     </profile>
     <!-- mvn -Pfaults -Dlynse.runs=30 -Dlynse.seed=1 verify -->

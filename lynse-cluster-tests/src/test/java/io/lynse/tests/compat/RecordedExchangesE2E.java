@@ -3,21 +3,29 @@ package io.lynse.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.tests.Api;
+import io.lynse.tests.processes.FreePorts;
+import io.lynse.tests.processes.Node;
+import io.lynse.tests.processes.Repository;
 import io.lynse.tests.processes.StandingServers;
 import io.lynse.tests.processes.StandingServers.StandingCluster;
 import io.lynse.tests.processes.StandingServers.StandingNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every recorded exchange matches, on one node and through a coordinator with two groups, or stands on the list of what is
- * missing, which only ever shrinks. The recording against a key is in the test of keys.
+ * missing, which only ever shrinks.
  */
+@Tag("smoke")
 @ExtendWith(StandingServers.class)
-public class RecordedExchangesE2E {
+class RecordedExchangesE2E {
+
+    /** The key in the requests of the recording "single-auth". */
+    private static final String API_KEY = "sesame";
 
     @TempDir
     private Path folder;
@@ -25,6 +33,15 @@ public class RecordedExchangesE2E {
     @Test
     void oneNode(StandingNode node) throws IOException {
         assertMatches(node.api(), "single", "single", folder);
+    }
+
+    @Test
+    void oneNodeWithAnApiKey() throws IOException {
+        var place = Node.Place.loopback(FreePorts.find(1).getFirst());
+        try (Node node = Node.shard("single", place, Repository.freshFolder("recorded-auth"), "--api-key", API_KEY)) {
+            assertMatches(node.start().awaitReady().api(), "single-auth", "single-auth", folder);
+            assertThat(node.output()).doesNotContain(API_KEY);
+        }
     }
 
     @Test
@@ -42,7 +59,7 @@ public class RecordedExchangesE2E {
      * @param choices names the list of our own choices
      * @param folder  an empty folder that the server can write to
      */
-    public static void assertMatches(Api api, String recordingName, String choices, Path folder) throws IOException {
+    private static void assertMatches(Api api, String recordingName, String choices, Path folder) throws IOException {
         Recording recording = new Recording(choices, Recording.read(recordingName).exchanges());
         Replay.Report report = new Replay(api, NotYet.read(recordingName), OwnChoices.read(choices), folder.toString()).run(recording);
         System.out.println(report.summary());

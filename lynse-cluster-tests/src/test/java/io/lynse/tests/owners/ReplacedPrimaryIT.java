@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -80,6 +81,7 @@ class ReplacedPrimaryIT {
     }
 
     @Test
+    @Tag("smoke")
     void aReplicaBecomesActiveTakesOverAndTheOldPrimaryComesBackAsItsReplica() throws Exception {
         startCoordinator();
         create("docs");

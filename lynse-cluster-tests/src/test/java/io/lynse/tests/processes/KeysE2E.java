@@ -11,7 +11,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.tests.Answer;
 import io.lynse.tests.Api;
-import io.lynse.tests.compat.RecordedExchangesE2E;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Keys on every door of a shard and a coordinator. One shard, then a coordinator with a wrong key, the right one, and a wrong one again. */
@@ -41,9 +39,6 @@ class KeysE2E {
     private static final String WRONG_KEY = "not-the-key-of-the-shard";
     private static final String CLIENT_KEY = "the-key-of-the-clients";
     private static final Duration PATIENCE = Duration.ofSeconds(120);
-
-    @TempDir
-    private Path tmp;
 
     private Path folder;
     private Node shard;
@@ -62,15 +57,6 @@ class KeysE2E {
     @AfterAll
     void stop() {
         shard.close();
-    }
-
-    @Test
-    @Order(1)
-    void aNodeAnswersAsTheOriginalDid() throws IOException {
-        // One of its own: a node that was ever written to by itself joins no cluster.
-        try (Node single = Node.shard("single", FreePorts.find(1).getFirst(), folder, "--api-key", SHARD_KEY).start().awaitReady()) {
-            RecordedExchangesE2E.assertMatches(single.api(), "single-auth", "single-auth", tmp);
-        }
     }
 
     @Test

@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** What the cluster guide has a new user type, in its order. */
+@Tag("smoke")
 @ExtendWith(StandingServers.class)
 class QuickLocalClusterE2E {
 

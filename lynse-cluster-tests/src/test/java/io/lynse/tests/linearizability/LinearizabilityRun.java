@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,8 +18,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dlynse.seed=S} on. A seed fixes the calls and the faults, not what the machine makes of them: the same seed may pass the next time, so what
  * was seen stays in {@code target/processes/linearizability-SEED}.
  */
-@Tag("histories") // .ci/run has a step for them, with more seeds
-class LinearizabilityIT {
+class LinearizabilityRun {
 
     private static final long FIRST = Long.getLong("lynse.seed", 1);
     private static final int SEEDS = Integer.getInteger("lynse.seeds", 1);

@@ -1,0 +1,112 @@
+# Shared by .ci/run and .ci/full, which source this file from the repository root.
+# Runs named steps and prints a table of their times and results on exit.
+
+SKIPPED=75 # the exit code of a step that this machine cannot run
+
+programs=${XDG_CACHE_HOME:-$HOME/.cache}/lynse-tools
+export PATH=$programs:$PATH
+
+started_at=$(date +%s)
+rows=()
+failed=0
+skipped=0
+outcome='INTERRUPTED'
+
+# step NAME COMMAND...: returns 1 if the command failed. With CI=true, a skipped step counts as failed.
+step() {
+  local name=$1 start=$SECONDS failed_before=$failed code result
+  shift
+  printf '\n=== %s: %s\n' "$name" "$*"
+  "$@"
+  code=$?
+  if [ $code -eq 0 ]; then
+    result=passed
+  elif [ $code -ne $SKIPPED ]; then
+    result="FAILED with exit code $code"
+    failed=$((failed + 1))
+  elif [ "${CI:-}" = true ]; then
+    result='FAILED: skipped, and CI=true'
+    failed=$((failed + 1))
+  else
+    result='SKIPPED: this machine cannot run it'
+    skipped=$((skipped + 1))
+  fi
+  rows+=("$(printf '%-46s %9d  %s' "$name" $((SECONDS - start)) "$result")")
+  [ $failed -eq $failed_before ]
+}
+
+skip() {
+  echo "skipped: $*" >&2
+  return $SKIPPED
+}
+
+# Ends the script. The exit code is 1 if a step failed.
+finish() {
+  outcome=passed
+  [ $failed -eq 0 ] || outcome="$failed FAILED"
+  [ $skipped -eq 0 ] || outcome+=", $skipped skipped"
+  exit $((failed > 0))
+}
+
+print_summary() {
+  [ $failed -eq 0 ] || print_failed_tests
+  printf '\n%-46s %9s  %s\n' step seconds result
+  [ ${#rows[@]} -eq 0 ] || printf '%s\n' "${rows[@]}"
+  printf '%-46s %9d  %s\n' total $SECONDS "$outcome"
+}
+trap print_summary EXIT
+
+# Repeats the failures at the end, because other modules and steps keep printing after them.
+print_failed_tests() {
+  local found
+  found=$(find . -path '*/target/*-reports/*.txt' -newermt "@$started_at" \
+    -exec grep -hA 3 -E '<<< (FAILURE|ERROR)!' {} + | cut -c 1-300 | head -n 120)
+  [ -z "$found" ] || printf '\nFailed tests:\n%s\n' "$found"
+}
+
+# install_packages [COMMAND:PACKAGE]...: installs the missing Debian packages that both scripts need, and those given.
+install_packages() {
+  local pair missing=()
+  for pair in mvn:maven git:git python3:python3 curl:curl npm:npm unzip:unzip "$@"; do
+    command -v "${pair%%:*}" >/dev/null || missing+=("${pair#*:}")
+  done
+  python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
+  [ ${#missing[@]} -gt 0 ] || return 0
+  apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y "${missing[@]}"
+}
+
+find_jdk_25() {
+  local home
+  for home in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")" /usr/lib/jvm/*; do
+    if grep -Eqs '^JAVA_VERSION="25[."]' "$home/release"; then echo "$home"; return; fi
+  done
+  echo 'No JDK 25 found in JAVA_HOME, on the PATH or in /usr/lib/jvm. Install one, or set JAVA_HOME.' >&2
+  return 1
+}
+
+# Runs Maven on the output of an earlier build, with two test JVMs per module: many tests wait more than they compute.
+# To distribute test classes, Maven must load them, so it runs on JDK 25.
+mvn_prebuilt() {
+  local jdk
+  jdk=$(find_jdk_25) || return
+  JAVA_HOME=$jdk mvn -Pprebuilt -Dlynse.test.forks="${LYNSE_TEST_FORKS:-2}" "$@"
+}
+
+# run_failsafe PROFILE: checks the results after all modules have run, so that one failure does not hide others.
+# The packages with the longest tests sort last. Starting with them keeps both JVMs busy until the end.
+run_failsafe() {
+  mvn_prebuilt -P"$1" -Dfailsafe.runOrder=reversealphabetical integration-test && mvn failsafe:verify
+}
+
+# check_demo MIN_RECALL [OPTION]...: checks the recall on the demo's last line. The speed is printed but not checked.
+check_demo() {
+  local min_recall=$1 output
+  shift
+  output=$(mktemp)
+  bin/lynse demo --once "$@" | tee "$output" || return 1
+  tail -n 1 "$output" | python3 -c '
+import json, sys
+recall, required = json.load(sys.stdin)["recall_at_10"], float(sys.argv[1])
+print(f"recall@10 is {recall}, required: {required}")
+sys.exit(recall < required)' "$min_recall"
+}
