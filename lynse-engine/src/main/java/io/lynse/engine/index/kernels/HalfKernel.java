@@ -67,10 +67,10 @@ final class HalfKernel implements ScanKernel {
         FloatVector d = a;
         for (int i = 0; i < whole; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
-            a = FloatVector.fromArray(SPECIES, tile, i).fma(x, a);
-            b = FloatVector.fromArray(SPECIES, tile, i + dimension).fma(x, b);
-            c = FloatVector.fromArray(SPECIES, tile, i + 2 * dimension).fma(x, c);
-            d = FloatVector.fromArray(SPECIES, tile, i + 3 * dimension).fma(x, d);
+            a = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i), x, a);
+            b = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + dimension), x, b);
+            c = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + 2 * dimension), x, c);
+            d = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + 3 * dimension), x, d);
         }
         sums[0] = a.reduceLanes(VectorOperators.ADD) + productTail(tile, 0, query, whole);
         sums[1] = b.reduceLanes(VectorOperators.ADD) + productTail(tile, dimension, query, whole);
@@ -106,7 +106,7 @@ final class HalfKernel implements ScanKernel {
 
     private static FloatVector addSquare(FloatVector row, FloatVector query, FloatVector sum) {
         FloatVector difference = row.sub(query);
-        return difference.fma(difference, sum);
+        return MultiplyAdd.of(difference, difference, sum);
     }
 
     private static float squareTail(float[] tile, int row, float[] query, int from) {

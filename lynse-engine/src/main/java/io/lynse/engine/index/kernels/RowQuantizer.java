@@ -114,9 +114,10 @@ final class RowQuantizer {
         for (int i = 0; i < row.length; i += Lanes.DOUBLES.length()) {
             var x = (DoubleVector) FloatVector.fromArray(Lanes.HALF_FLOATS, row, i).convertShape(VectorOperators.F2D, Lanes.DOUBLES, 0);
             var code = (DoubleVector) IntVector.fromArray(Lanes.HALF_INTS, codes, i).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
-            DoubleVector rest = code.fma(step, x.sub(DoubleVector.fromArray(Lanes.DOUBLES, preciseMean, i)));
-            loss = rest.fma(rest, loss);
-            whole = x.fma(x, whole);
+            DoubleVector centered = x.sub(DoubleVector.fromArray(Lanes.DOUBLES, preciseMean, i));
+            DoubleVector rest = MultiplyAdd.of(code, step, centered);
+            loss = MultiplyAdd.of(rest, rest, loss);
+            whole = MultiplyAdd.of(x, x, whole);
         }
         norm = Math.sqrt(whole.reduceLanes(VectorOperators.ADD));
         double lost = Math.sqrt(loss.reduceLanes(VectorOperators.ADD));

@@ -85,17 +85,17 @@ final class SimdKernel implements ScanKernel {
             FloatVector y = FloatVector.fromArray(SPECIES, q, i);
             long byteAt = at + (long) i * Float.BYTES;
             FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE);
-            p0 = row.fma(x, p0);
-            q0 = row.fma(y, q0);
+            p0 = MultiplyAdd.of(row, x, p0);
+            q0 = MultiplyAdd.of(row, y, q0);
             row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE);
-            p1 = row.fma(x, p1);
-            q1 = row.fma(y, q1);
+            p1 = MultiplyAdd.of(row, x, p1);
+            q1 = MultiplyAdd.of(row, y, q1);
             row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE);
-            p2 = row.fma(x, p2);
-            q2 = row.fma(y, q2);
+            p2 = MultiplyAdd.of(row, x, p2);
+            q2 = MultiplyAdd.of(row, y, q2);
             row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE);
-            p3 = row.fma(x, p3);
-            q3 = row.fma(y, q3);
+            p3 = MultiplyAdd.of(row, x, p3);
+            q3 = MultiplyAdd.of(row, y, q3);
         }
         outP[r] = p0.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, p, whole);
         outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + rowBytes, p, whole);
@@ -118,10 +118,10 @@ final class SimdKernel implements ScanKernel {
         for (int i = 0; i < whole; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
             long byteAt = at + (long) i * Float.BYTES;
-            a = FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE).fma(x, a);
-            b = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE).fma(x, b);
-            c = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE).fma(x, c);
-            d = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE).fma(x, d);
+            a = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE), x, a);
+            b = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE), x, b);
+            c = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE), x, c);
+            d = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE), x, d);
         }
         out[r] = a.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, query, whole);
         out[r + 1] = b.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + rowBytes, query, whole);
@@ -134,7 +134,7 @@ final class SimdKernel implements ScanKernel {
         FloatVector sum = FloatVector.zero(SPECIES);
         for (int i = 0; i < whole; i += LANES) {
             FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, at + (long) i * Float.BYTES, LITTLE);
-            sum = row.fma(FloatVector.fromArray(SPECIES, query, i), sum);
+            sum = MultiplyAdd.of(row, FloatVector.fromArray(SPECIES, query, i), sum);
         }
         return sum.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, query, whole);
     }
@@ -218,7 +218,7 @@ final class SimdKernel implements ScanKernel {
 
     private static FloatVector addSquare(FloatVector row, FloatVector query, FloatVector sum) {
         FloatVector difference = row.sub(query);
-        return difference.fma(difference, sum);
+        return MultiplyAdd.of(difference, difference, sum);
     }
 
     private static float squareTail(MemorySegment rows, long at, float[] query, int from) {
