@@ -64,8 +64,16 @@ public final class Distances {
 
     /** 1 - similarity; a zero vector is similar to nothing. */
     static double cosine(float[] a, float[] b) {
-        double squares = innerProduct(a, a) * innerProduct(b, b);
-        return squares == 0 ? 1 : 1 - innerProduct(a, b) / Math.sqrt(squares);
+        return cosineDistance(innerProduct(a, b), innerProduct(a, a), innerProduct(b, b));
+    }
+
+    /**
+     * Returns the cosine distance, from 0 to 2, given the inner product and the squared norms of two vectors. Equal
+     * vectors get exactly 0. For other parallel vectors, rounding can push the quotient beyond 1, so it is clamped.
+     */
+    public static double cosineDistance(double innerProduct, double squaredNormA, double squaredNormB) {
+        double squares = squaredNormA * squaredNormB;
+        return squares == 0 ? 1 : Math.clamp(1 - innerProduct / Math.sqrt(squares), 0, 2);
     }
 
     static double hamming(float[] a, float[] b) {
@@ -163,8 +171,7 @@ public final class Distances {
             squaresA += x * x;
             squaresB += y * y;
         }
-        double squares = squaresA * squaresB;
-        return squares == 0 ? 1 : 1 - products / Math.sqrt(squares);
+        return cosineDistance(products, squaresA, squaresB);
     }
 
     /** Of the vectors scaled to sum 1; against a zero vector 1; NaN with a negative component. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.model.Metric;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,5 +90,27 @@ class DistancesTest {
     @EnumSource(value = Metric.class, mode = EnumSource.Mode.EXCLUDE, names = {"IP", "HAVERSINE"})
     void ofEqualVectorsIsZero(Metric metric) {
         assertThat(Distances.of(metric).between(MIX, MIX.clone())).isCloseTo(0, within(1e-7));
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Metric.class, mode = EnumSource.Mode.EXCLUDE, names = {"IP", "HAVERSINE"})
+    void roundingNeverLeavesTheRangeOfADistance(Metric metric) {
+        var random = new Random(1);
+        double max = switch (metric) {
+            case COSINE, CORRELATION -> 2;
+            case JACCARD, TANIMOTO, DICE, HELLINGER -> 1;
+            default -> Double.POSITIVE_INFINITY;
+        };
+        for (int round = 0; round < 500; round++) {
+            var vector = new float[2 + random.nextInt(100)];
+            var parallel = new float[vector.length];
+            float scale = round % 2 == 0 ? 3 : -3;
+            for (int i = 0; i < vector.length; i++) {
+                vector[i] = random.nextFloat();
+                parallel[i] = scale * vector[i];
+            }
+            double distance = Distances.of(metric).between(vector, parallel);
+            if (scale > 0 || !Double.isNaN(distance)) assertThat(distance).isBetween(0.0, max);
+        }
     }
 }

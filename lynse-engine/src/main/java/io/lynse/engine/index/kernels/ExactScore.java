@@ -25,12 +25,6 @@ final class ExactScore {
         return even + odd;
     }
 
-    /** The root of the product is exact when both vectors are the same: its distance then is 0 and no rounding error. */
-    static double cosineDistance(double dot, double squares, double otherSquares) {
-        double product = squares * otherSquares;
-        return product == 0 ? 1 : 1 - dot / Math.sqrt(product);
-    }
-
     static float badness(Metric metric, float score) {
         return metric.higherIsBetter() ? -score : score;
     }

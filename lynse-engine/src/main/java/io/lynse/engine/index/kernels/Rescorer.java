@@ -1,5 +1,6 @@
 package io.lynse.engine.index.kernels;
 
+import io.lynse.engine.index.Distances;
 import io.lynse.model.Metric;
 
 /**
@@ -56,7 +57,7 @@ final class Rescorer {
             default -> dots(query, a, b, c, d, sums);
         }
         for (int i = 0; i < count; i++) {
-            double score = metric == Metric.COSINE ? ExactScore.cosineDistance(sums[i], querySquares, squares[i]) : sums[i];
+            double score = metric == Metric.COSINE ? Distances.cosineDistance(sums[i], querySquares, squares[i]) : sums[i];
             float badness = ExactScore.badness(metric, (float) score);
             if (badness <= floor) best.offer(badness, pending[i]);
         }
