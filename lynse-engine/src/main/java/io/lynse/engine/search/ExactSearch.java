@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
@@ -67,7 +68,7 @@ final class ExactSearch {
         for (SearchedPart part : SearchedPart.of(scope)) {
             if (part.size() == 0) continue;
             QueryScan[] left = beam > 0 && part.isWalked(beam) && part.part() instanceof SegmentView segment && GraphSearch.serves(segment.reader(), metric)
-                    ? walk(segment, part, scans, k, beam)
+                    ? walk(segment, part, metric, scans, k, beam)
                     : scans;
             if (left.length > 0) scan(part, metric, left, k);
         }
@@ -75,14 +76,31 @@ final class ExactSearch {
     }
 
     /** @return the queries that the segment's graph has no answer for */
-    private static QueryScan[] walk(SegmentView segment, SearchedPart part, QueryScan[] scans, int k, int beam) throws IOException {
+    private static QueryScan[] walk(
+            SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k, int beam)
+            throws IOException {
         var left = new ArrayList<QueryScan>();
         PartRows rows = segment.rows();
         Bits found = part.bits();
         for (QueryScan scan : scans) {
             int[] candidates = GraphSearch.candidates(segment.reader(), scan.query, beam, k, found, part.size());
-            if (candidates == null) left.add(scan);
-            else for (int doc : candidates) scan.score(part, rows, doc);
+            if (candidates == null) {
+                left.add(scan);
+                continue;
+            }
+            for (int doc : candidates) {
+                if (part.accepts(doc)) scan.score(part, rows, doc);
+            }
+            // Duplicates come last: a large group is read only if its score is among the best k.
+            double tolerance = GraphSearch.duplicateTolerance(metric, segment.dimension());
+            for (int doc : candidates) {
+                IntStream duplicates = GraphSearch.duplicatesOf(segment.reader(), doc);
+                if (duplicates == null || !scan.isCompetitive(rows.vector(doc), tolerance)) continue;
+                for (PrimitiveIterator.OfInt each = duplicates.iterator(); each.hasNext(); ) {
+                    int duplicate = each.nextInt();
+                    if (part.accepts(duplicate)) scan.score(part, rows, duplicate);
+                }
+            }
         }
         return left.toArray(QueryScan[]::new);
     }
@@ -258,6 +276,12 @@ final class ExactSearch {
                 float score = scores[(int) place];
                 if (top.admits(score)) top.offer(new TopRows.Found(score, part.number(), row, BytesRef.deepCopyOf(rows.key(row))));
             }
+        }
+
+        /** Returns whether a row could enter the best k if its score is within the tolerance of this vector's. */
+        boolean isCompetitive(float[] vector, double tolerance) {
+            double score = distance.between(query, vector);
+            return top.admits((float) (score - tolerance)) || top.admits((float) (score + tolerance));
         }
 
         /** Scores a row exactly. @return whether it is among the best now */

@@ -4,6 +4,9 @@ import io.lynse.engine.row.RowDocument;
 import io.lynse.model.Metric;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.search.AcceptDocs;
@@ -25,6 +28,12 @@ public final class GraphSearch {
     /** Below one live row in so many the walk passes mostly over others. */
     private static final int LIVE_SHARE = 16;
 
+    /**
+     * A filter that selects mostly duplicates accepts few nodes, and the search would visit the whole graph to fill its
+     * beam. The search gives way to a scan after this multiple of the usual number of visits.
+     */
+    private static final int VISIT_LIMIT_FACTOR = 4 * LIVE_SHARE;
+
     private GraphSearch() {}
 
     /** Rows that a walk looks at where all may be found, about. */
@@ -44,19 +53,56 @@ public final class GraphSearch {
      * @param k         fewer than this, although there are more, are no answer
      * @param live      which rows may be found; null: all
      * @param liveCount how many these are
-     * @return documents in ascending order; null: scan the segment, it is shorter or the graph does not reach enough
+     * @return documents in ascending order; null: scan the segment, it is shorter or the graph does not reach enough.
+     *         Each document also represents its {@link #duplicatesOf duplicates}, and may itself not be live.
      */
     public static int @Nullable [] candidates(LeafReader reader, float[] query, int beam, int k, @Nullable Bits live, int liveCount)
             throws IOException {
         if (liveCount <= visits(beam) || liveCount < reader.maxDoc() / LIVE_SHARE) return null;
-        var collector = new TopKnnCollector(beam, Integer.MAX_VALUE);
-        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, new Live(live, liveCount));
+        Duplicates duplicates = duplicates(reader);
+        long visitLimit = duplicates.isEmpty() ? Integer.MAX_VALUE : visits(beam) * VISIT_LIMIT_FACTOR;
+        var collector = new TopKnnCollector(beam, (int) Math.min(visitLimit, Integer.MAX_VALUE));
+        Bits accepted = duplicates.isEmpty() ? live : new LiveGroups(duplicates, live, reader.maxDoc());
+        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, new Live(accepted, liveCount));
+        if (collector.earlyTerminated()) return null;
         ScoreDoc[] found = collector.topDocs().scoreDocs;
-        if (found.length < Math.min(k, liveCount)) return null;
-        int[] documents = new int[found.length];
-        for (int i = 0; i < found.length; i++) documents[i] = found[i].doc;
-        Arrays.sort(documents);
-        return documents;
+        // If all scores are equal, as for a zero query, the candidates are arbitrary. A scan orders the ties by id.
+        if (found.length > 1 && found[0].score == found[found.length - 1].score) return null;
+        int[] documents = Arrays.stream(found).mapToInt(hit -> hit.doc).toArray();
+        if (!hasLiveRows(documents, duplicates, live, Math.min(k, liveCount))) return null;
+        return IntStream.concat(Arrays.stream(documents), duplicates.unlinkedRepresentatives()).sorted().toArray();
+    }
+
+    /** Returns the other rows that a candidate represents, live or not, in ascending order; null if there are none. */
+    public static @Nullable IntStream duplicatesOf(LeafReader reader, int candidate) throws IOException {
+        Duplicates duplicates = duplicates(reader);
+        return duplicates.hasDuplicates(candidate) ? duplicates.of(candidate) : null;
+    }
+
+    /** Returns an upper bound for the difference between the score of a candidate and the scores of its duplicates. */
+    public static double duplicateTolerance(Metric metric, int dimension) {
+        return DuplicateFinder.scoreTolerance(metric, dimension);
+    }
+
+    private static Duplicates duplicates(LeafReader reader) throws IOException {
+        return Objects.requireNonNull(GraphReader.of(((CodecReader) reader).getVectorReader())).duplicates();
+    }
+
+    private static boolean hasLiveRows(int[] documents, Duplicates duplicates, @Nullable Bits live, int wanted) {
+        if (documents.length >= wanted) return true;
+        IntStream rows = IntStream.concat(Arrays.stream(documents), Arrays.stream(documents).flatMap(duplicates::of));
+        return rows.filter(row -> live == null || live.get(row)).limit(wanted).count() == wanted;
+    }
+
+    /** Accepts the linked rows whose group has a live row. */
+    private record LiveGroups(Duplicates duplicates, @Nullable Bits live, int length) implements Bits {
+
+        @Override
+        public boolean get(int row) {
+            if (!duplicates.isLinked(row)) return false;
+            if (live == null || live.get(row)) return true;
+            return duplicates.hasDuplicates(row) && duplicates.of(row).anyMatch(live::get);
+        }
     }
 
     private static final class Live extends AcceptDocs {

@@ -5,44 +5,65 @@ import java.io.IOException;
 import org.apache.lucene.codecs.KnnFieldVectorsWriter;
 import org.apache.lucene.codecs.KnnVectorsWriter;
 import org.apache.lucene.codecs.hnsw.FlatVectorsFormat;
-import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsWriter;
+import org.apache.lucene.codecs.hnsw.FlatVectorsReader;
+import org.apache.lucene.codecs.hnsw.FlatVectorsWriter;
 import org.apache.lucene.index.FieldInfo;
+import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.MergeState;
+import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.index.Sorter;
+import org.apache.lucene.store.DataAccessHint;
+import org.apache.lucene.store.FileDataHint;
+import org.apache.lucene.store.FileTypeHint;
+import org.apache.lucene.store.IOContext;
 import org.apache.lucene.util.IORunnable;
+import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 
 /**
- * Lucene's graph writer, for merges alone. The vectors are copied at once; then the build waits for its turn, because one graph is on
- * the heap at a time. It begins with the largest graph among the merged segments, and ends early when the merge is given up.
+ * Writes the vectors and the graph of a merged segment, which has one vector field. The vectors are copied at once.
+ * The build then waits for its turn, because only one graph is on the heap at a time. It stops if the merge is aborted.
  */
 final class GraphWriter extends KnnVectorsWriter {
 
-    /** Always a graph: whether it is worth it was decided before. */
-    private static final int NO_THRESHOLD = 0;
-
-    private static final int ONE_THREAD = 1;
-
+    private final SegmentWriteState state;
     private final GraphSpec spec;
     private final GraphBuilds builds;
     private final GraphTally tally;
     private final GraphTally.Progress progress = new GraphTally.Progress();
-    private final KnnVectorsWriter writer;
+    private final FlatVectorsFormat flat;
+    private final FlatVectorsWriter writer;
+    private boolean writerClosed;
 
     GraphWriter(SegmentWriteState state, ElementType elements, GraphSpec spec, GraphBuilds builds, GraphTally tally) throws IOException {
+        this.state = state;
         this.spec = spec;
         this.builds = builds;
         this.tally = tally;
-        FlatVectorsFormat flat = VectorsFormat.flat(elements, spec.metric(), progress::at);
-        writer = new Lucene99HnswVectorsWriter(
-                state, spec.m(), spec.efConstruction(), flat, flat.fieldsWriter(state), ONE_THREAD, null, NO_THRESHOLD);
+        flat = VectorsFormat.flat(elements, spec.metric(), progress::at);
+        writer = flat.fieldsWriter(state);
     }
 
     @Override
     public IORunnable mergeOneField(FieldInfo field, MergeState merge) throws IOException {
-        IORunnable build = writer.mergeOneField(field, merge);
+        writer.mergeOneFlatVectorField(field, merge);
         int rows = merge.segmentInfo.maxDoc();
-        return () -> builds.build(tally, spec, rows, progress, merge::checkAborted, build);
+        return () -> builds.build(tally, spec, rows, progress, merge::checkAborted, () -> writeGraph(field, merge));
+    }
+
+    private void writeGraph(FieldInfo field, MergeState merge) throws IOException {
+        finish();
+        IOContext context = state.context.union(FileTypeHint.DATA, FileDataHint.KNN_VECTORS, DataAccessHint.RANDOM);
+        var read = new SegmentReadState(
+                state.directory, state.segmentInfo, state.fieldInfos, context, state.segmentSuffix);
+        try (FlatVectorsReader reader = flat.fieldsReader(read)) {
+            FloatVectorValues vectors = reader.getFloatVectorValues(field.name);
+            int[] representatives = DuplicateFinder.representatives(vectors, spec.metric(), merge::checkAborted);
+            RandomVectorScorerSupplier scorers = reader.getFlatVectorScorer(field.name)
+                    .getRandomVectorScorerSupplier(field.getVectorSimilarityFunction(), vectors);
+            new GraphFiles(GraphBuilder.build(spec, merge, representatives, scorers), representatives)
+                    .write(state, field);
+        }
     }
 
     @Override
@@ -55,9 +76,12 @@ final class GraphWriter extends KnnVectorsWriter {
         throw new IllegalStateException("a segment with a graph comes from a merge");
     }
 
+    /** Completes the vector files. The graph is built from these files, so this runs before the build too. */
     @Override
     public void finish() throws IOException {
+        if (writerClosed) return;
         writer.finish();
+        close();
     }
 
     @Override
@@ -67,6 +91,8 @@ final class GraphWriter extends KnnVectorsWriter {
 
     @Override
     public void close() throws IOException {
+        if (writerClosed) return;
+        writerClosed = true;
         writer.close();
     }
 }

@@ -65,10 +65,10 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
 
     @Override
     public KnnVectorsReader fieldsReader(SegmentReadState state) throws IOException {
-        Metric metric = GraphSpec.metricOf(state.segmentInfo);
-        return metric == null
-                ? withoutGraph().fieldsReader(state)
-                : new Lucene99HnswVectorsReader(state, flat(elements, metric, ordinal -> {}).fieldsReader(state));
+        GraphSpec spec = GraphSpec.of(state.segmentInfo);
+        if (spec == null) return withoutGraph().fieldsReader(state);
+        FlatVectorsFormat flat = flat(elements, spec.metric(), ordinal -> {});
+        return new GraphReader(new Lucene99HnswVectorsReader(state, flat.fieldsReader(state)), spec);
     }
 
     @Override
