@@ -22,7 +22,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -292,9 +291,12 @@ final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return new Written(image, folded);
     }
 
-    /** LSNs of the checkpoints whose files are kept. */
+    /**
+     * Returns the LSNs of the checkpoints that other nodes are copying, which still need the files of collections
+     * dropped since. The pinned checkpoint keeps no such files, see {@link PinnedCheckpoint}.
+     */
     private List<Lsn> held() {
-        return Stream.concat(Stream.of(pinned.lsn()), given.stream().map(GivenCheckpoint::lsn)).toList();
+        return given.stream().map(GivenCheckpoint::lsn).toList();
     }
 
     private void run() {

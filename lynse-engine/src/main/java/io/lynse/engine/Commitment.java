@@ -43,15 +43,21 @@ final class Commitment implements AutoCloseable {
         return new Commitment(file, mark, durable, mark.committed().compareTo(applied) > 0 ? mark.committed() : applied);
     }
 
-    /** In a directory that is not open: nothing behind {@code last} is there, so nothing is known to be committed. */
-    static void limit(DataDirectory directory, Lsn last) {
+    /**
+     * Lowers the commit mark of a closed directory to the end of its log.
+     *
+     * @return the last entry that is known to be committed
+     */
+    static Lsn limit(DataDirectory directory, Lsn last) {
         Path file = directory.resolve(MARK);
-        if (!CommitMark.exists(file)) return;
+        if (!CommitMark.exists(file)) return last;
         Lsn committed;
         try (CommitMark mark = CommitMark.open(file)) {
             committed = mark.committed();
         }
-        if (committed.compareTo(last) > 0) CommitMark.create(file, last).close();
+        if (committed.compareTo(last) <= 0) return committed;
+        CommitMark.create(file, last).close();
+        return last;
     }
 
     CommitRule rule() {

@@ -33,8 +33,10 @@ final class CopiedDirectory {
         CatalogFile.Content found = directory.isCopy() ? pinned.read() : CatalogFile.Content.NONE;
         if (!found.equals(CatalogFile.Content.NONE)) {
             Lsn last = WriteAheadLog.mendCopy(wal, settings, found.logFrom(), found.state().lsn());
-            for (CollectionRecord record : found.state().catalog().records()) restoreFiles(record.info().id(), collections, found);
-            Commitment.limit(directory, last);
+            Lsn committed = Commitment.limit(directory, last);
+            for (CollectionRecord record : found.state().catalog().records()) {
+                restoreFiles(record.info().id(), collections, found, committed);
+            }
             catalog.write(found.applied(), record -> found.folded().getOrDefault(record.info().id(), Lsn.NONE));
             log.atWarn().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId())
                     .addKeyValue("checkpoint_lsn", found.state().lsn()).addKeyValue("lsn", last).log("data directory is a copy of a running node's");
@@ -42,10 +44,10 @@ final class CopiedDirectory {
         directory.settle();
     }
 
-    private static void restoreFiles(CollectionId id, Path collections, CatalogFile.Content found) {
+    private static void restoreFiles(CollectionId id, Path collections, CatalogFile.Content found, Lsn committed) {
         Path folder = collections.resolve(id.toString());
         long generation = found.commits().getOrDefault(id, 0L);
-        if (generation > 0) Collection.goBack(folder, generation);
+        if (generation > 0) Collection.goBack(folder, generation, committed);
         // Never committed until then, so that the log has all of it. Else it was unavailable, and stays so.
         else if (found.folded().getOrDefault(id, Lsn.NONE).equals(Lsn.NONE)) Collection.delete(folder);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a checkpoint, kept whatever is written, merged or dropped since: those of the commits that its catalog names, the log from
- * there on, and (as {@link Checkpoints} asks for the LSNs that are held) the folders of collections that were dropped.
+ * there on, and (for a {@link GivenCheckpoint} only) the folders of collections that were dropped.
  *
  * @param image   the catalog that was written with the commits
  * @param folded  per collection: its files hold every entry up to here

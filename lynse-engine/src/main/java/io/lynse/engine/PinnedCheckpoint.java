@@ -2,14 +2,18 @@ package io.lynse.engine;
 
 import io.lynse.engine.collection.CommitPin;
 import io.lynse.engine.log.WriteAheadLog;
-import io.lynse.model.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint that a plain copy of the live directory finds complete, whatever is written, merged or dropped while it is copied: a
+ * The checkpoint that a plain copy of the live directory finds complete, whatever is written or merged while it is copied: a
  * catalog of its own ({@code catalog.pinned}) and what this one stands on, as {@link HeldCheckpoint}. It holds until the next one is
  * taken, until it lapses by its age or for want of space, or until the node stops. {@link CopiedDirectory} is who finds it. Guarded by
  * whoever takes checkpoints.
+ *
+ * <p>A drop deletes the collection's files despite the pin, so that it frees the disk space. The collection stays in
+ * the pinned catalog, because replaying the log must give the same results as on the original. A copy opens the
+ * collection as unavailable and then replays the drop. If the log was copied before the drop and the files after it,
+ * the collection stays unavailable in the copy until it is dropped there too. Other collections are not affected.
  *
  * <p>Costs: the files that merges have replaced, and the log, both from the pin on.
  */
@@ -54,11 +58,6 @@ final class PinnedCheckpoint {
         file.delete(); // first: without the files it would lead a copy astray
         if (held != null) held.close();
         held = null;
-    }
-
-    /** The pinned LSN; {@link Lsn#NONE}: nothing is pinned. */
-    Lsn lsn() {
-        return held == null ? Lsn.NONE : held.lsn();
     }
 
     private static long generation(HeldCheckpoint taken, CollectionRecord record) {

@@ -106,8 +106,6 @@ class EngineRecoveryIT {
             engine.drop(id);
             engine.drop(engine.create("passing"));
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(node.resolve("collections/2")));
-            assertThat(folder(node, id)).exists(); // a copy of the checkpoint may be under way
-            engine.engine().checkpoint();
             assertThat(folder(node, id)).doesNotExist();
             LiveCopy.of(node, copy);
         }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
 import io.lynse.engine.log.LogSettings;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
@@ -37,8 +39,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -55,7 +59,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A directory is copied, file by file in any order and block by block, while rows are written, folded, merged, committed and trimmed and
  * collections come and go. The copy opens at some LSN, not before the last write that was acknowledged when the checkpoint returned, and
- * holds exactly what the entries up to there say. A failing seed is in the test's name; give it back with {@code -Dlynse.seed=N}.
+ * holds exactly what the entries up to there say. Only a collection that was dropped during the copy may be unavailable.
+ * A failing seed is in the test's name; give it back with {@code -Dlynse.seed=N}.
  */
 class LiveCopyPropertyTest {
 
@@ -72,6 +77,7 @@ class LiveCopyPropertyTest {
 
     private final List<Done> history = Collections.synchronizedList(new ArrayList<>());
     private final List<CollectionId> alive = new ArrayList<>();
+    private final Set<CollectionId> dropped = ConcurrentHashMap.newKeySet();
     private Random random = new Random(0);
     private Random copying = new Random(0);
     private volatile boolean stop;
@@ -103,7 +109,7 @@ class LiveCopyPropertyTest {
                     Lsn before = acknowledged;
                     Path copy = temporary.resolve("copy" + round);
                     copy(node, copy, writer);
-                    compare(copy, before, member);
+                    compare(copy, before, member, Set.copyOf(dropped));
                 }
             } finally {
                 stop = true;
@@ -154,6 +160,7 @@ class LiveCopyPropertyTest {
 
     private void drop(Engine engine) {
         CollectionId id = alive.remove(random.nextInt(alive.size()));
+        dropped.add(id);
         apply(engine, EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(id.value()).build(), model -> model.remove(id));
     }
 
@@ -237,7 +244,7 @@ class LiveCopyPropertyTest {
         }
     }
 
-    private void compare(Path copy, Lsn before, boolean member) {
+    private void compare(Path copy, Lsn before, boolean member, Set<CollectionId> droppedSince) {
         for (int opening = 0; opening < 2; opening++) { // the first makes it a directory of its own
             try (Engine engine = TestEngine.open(EngineSettings.of(copy), SMALL_SEGMENTS)) {
                 Lsn lsn = engine.appliedLsn();
@@ -249,10 +256,20 @@ class LiveCopyPropertyTest {
                 }
                 assertThat(engine.catalog().collections()).extracting(info -> info.id()).containsExactlyInAnyOrderElementsOf(model.keySet());
                 model.forEach((id, expected) -> {
+                    if (droppedSince.contains(id) && isUnavailable(engine, id)) return;
                     same(engine.read(id, new RowSelection.Head(1000), true, false), expected.inOrder());
                     same(engine.read(id, new RowSelection.Deleted(), true, false), expected.deleted());
                 });
             }
+        }
+    }
+
+    private static boolean isUnavailable(Engine engine, CollectionId id) {
+        try {
+            engine.stats(id, false);
+            return false;
+        } catch (LynseException failed) {
+            return failed.error() instanceof LynseError.Unavailable;
         }
     }
 

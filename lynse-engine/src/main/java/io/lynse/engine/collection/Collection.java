@@ -135,11 +135,13 @@ public final class Collection implements AutoCloseable {
      * Goes back to an earlier commit of a collection that is not open, for good.
      *
      * @param generation of a {@link CommitPin}
+     * @param logEnd     the last committed entry in the log. If the wanted commit is missing and the latest commit is
+     *                   ahead of this entry, the collection becomes unavailable: it would skip the next writes.
      * @throws java.io.UncheckedIOException if the disk refuses
      */
-    public static void goBack(Path path, long generation) {
+    public static void goBack(Path path, long generation, Lsn logEnd) {
         try {
-            CollectionFiles.keepOnly(path, generation);
+            CollectionFiles.keepOnly(path, generation, logEnd);
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot go back to commit " + generation + " in " + path + ": " + failure.getMessage(), failure);
         }

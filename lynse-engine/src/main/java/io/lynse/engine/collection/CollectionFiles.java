@@ -7,6 +7,7 @@ import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.GraphTally;
 import io.lynse.engine.recent.SegmentSet;
 import io.lynse.model.ElementType;
+import io.lynse.model.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.KeepOnlyLastCommitDeletionPolicy;
+import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.index.SnapshotDeletionPolicy;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.IOContext;
@@ -182,14 +184,38 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /** Makes this the one commit of a directory that nobody has open. Files that are not its own go when it is opened. */
-    static void keepOnly(Path path, long generation) throws IOException {
+    static void keepOnly(Path path, long generation, Lsn logEnd) throws IOException {
         String kept = IndexFileNames.fileNameFromGeneration(IndexFileNames.SEGMENTS, "", generation);
-        if (!Files.exists(path.resolve(kept))) return; // opening it will tell
+        if (!Files.exists(path.resolve(kept))) {
+            if (isAheadOf(path, logEnd)) hideCommits(path);
+            return; // opening it will tell
+        }
         try (Stream<Path> files = Files.list(path)) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
                 boolean commit = name.startsWith(IndexFileNames.SEGMENTS) || name.startsWith(IndexFileNames.PENDING_SEGMENTS);
                 if (commit && !name.equals(kept)) Files.delete(file);
+            }
+        }
+        AtomicFile.forceDirectory(path);
+    }
+
+    private static boolean isAheadOf(Path path, Lsn logEnd) throws IOException {
+        if (!hasCommit(path)) return false;
+        try (Directory directory = new MMapDirectory(path)) {
+            CommitData latest = CommitData.of(SegmentInfos.readLatestCommit(directory).getUserData().entrySet());
+            return latest.folded().compareTo(logEnd) > 0;
+        } catch (IOException | RuntimeException unreadable) {
+            return false; // opening the collection fails too, and reports the cause
+        }
+    }
+
+    /** Renames the commit files, so that the collection is unavailable and nothing is deleted. */
+    private static void hideCommits(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString();
+                if (name.startsWith(IndexFileNames.SEGMENTS)) Files.move(file, path.resolve("ahead-of-log." + name));
             }
         }
         AtomicFile.forceDirectory(path);

@@ -1,0 +1,121 @@
+package io.lynse.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.Ids;
+import io.lynse.model.RowSelection;
+import io.lynse.wire.v1.CreateCollection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.lucene.util.IOUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A drop frees its files while a checkpoint is pinned, and the checkpoint stays valid for the other collections. */
+class DropAfterCheckpointIT {
+
+    private static final float[] X = {1, 0};
+
+    @TempDir
+    Path node;
+
+    @TempDir
+    Path copy;
+
+    private TestEngine engine;
+    private CollectionId kept;
+    private CollectionId dropped;
+
+    @BeforeEach
+    void pinACheckpoint() {
+        engine = new TestEngine(EngineSettings.of(node).withCheckpointInterval(Duration.ofDays(1)));
+        kept = engine.create("kept");
+        engine.createDatabase("other");
+        dropped = engine.create(CreateCollection.newBuilder().setDatabase("other").setCollection("dropped"));
+        engine.bulkAdd(kept, X);
+        engine.bulkAdd(dropped, X);
+        engine.engine().checkpoint();
+        engine.bulkAdd(kept, X);
+        engine.bulkAdd(dropped, X);
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    @ParameterizedTest(name = "whole database: {0}")
+    @ValueSource(booleans = {false, true})
+    void aDropDeletesTheFilesAndALaterCopyOpens(boolean wholeDatabase) throws IOException {
+        byte[] pinned = Files.readAllBytes(node.resolve(PinnedCheckpoint.FILE));
+        if (wholeDatabase) engine.dropDatabase("other");
+        else engine.drop(dropped);
+        await().until(() -> Files.notExists(folder(node)));
+        assertThat(node.resolve(PinnedCheckpoint.FILE)).hasBinaryContent(pinned);
+
+        LiveCopy.of(node, copy);
+        try (var copied = new TestEngine(copy)) {
+            assertThat(copied.engine().catalog().collections()).extracting(CollectionInfo::id).containsExactly(kept);
+            assertThat(ids(copied, kept)).isEqualTo(Ids.of(0, 1));
+        }
+    }
+
+    @Test
+    void aCopyThatLostTheFilesBeforeItsLogHadTheDropServesTheOtherCollections() throws IOException {
+        LiveCopy.of(node, copy);
+        IOUtils.rm(folder(copy));
+        assertOnlyTheDroppedCollectionIsUnavailable();
+    }
+
+    /** Such a commit claims entries that the copy's log lacks, so the collection would skip the next writes. */
+    @Test
+    void aCommitAheadOfTheCopiedLogIsNotServed() throws IOException {
+        LiveCopy.of(node, copy);
+        List<Path> pinnedCommits = commits(folder(copy));
+        engine.bulkAdd(dropped, X);
+        engine.engine().checkpoint();
+        IOUtils.rm(folder(copy));
+        LiveCopy.of(folder(node), folder(copy));
+        assertThat(commits(folder(copy))).isNotEmpty().doesNotContainAnyElementsOf(pinnedCommits);
+        assertOnlyTheDroppedCollectionIsUnavailable();
+    }
+
+    private void assertOnlyTheDroppedCollectionIsUnavailable() {
+        try (var copied = new TestEngine(copy)) {
+            assertThat(ids(copied, kept)).isEqualTo(Ids.of(0, 1));
+            assertThatThrownBy(() -> ids(copied, dropped)).isInstanceOfSatisfying(LynseException.class,
+                    failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
+            copied.drop(dropped);
+            copied.reopen();
+            assertThat(copied.engine().catalog().collections()).extracting(CollectionInfo::id).containsExactly(kept);
+        }
+    }
+
+    private Path folder(Path directory) {
+        return directory.resolve(Store.COLLECTIONS).resolve(dropped.toString());
+    }
+
+    private static List<Path> commits(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("segments_")).toList();
+        }
+    }
+
+    private static Ids ids(TestEngine engine, CollectionId id) {
+        return engine.engine().read(id, new RowSelection.Head(9), false, false).ids();
+    }
+}
