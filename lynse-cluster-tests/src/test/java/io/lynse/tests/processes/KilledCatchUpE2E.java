@@ -63,7 +63,7 @@ class KilledCatchUpE2E {
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
     private static final int DIMENSION = 1024;
     private static final int ROWS_AT_ONCE = 500;
-    private static final int BATCHES = 40; // 82 MB: more than a segment of the log (64 MiB), because only whole ones are let go
+    private static final int BATCHES = 40; // 82 MB: more than a segment of the log (16 MiB), because only whole ones are let go
     private static final int ROWS = BATCHES * ROWS_AT_ONCE;
     private static final int INSTALLING_MILLIS = 1_000; // about; nothing tells how far that is
     private static final int KILLS = Integer.getInteger("lynse.catch-up.kills", 1);

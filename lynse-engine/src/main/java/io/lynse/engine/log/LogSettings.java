@@ -15,7 +15,7 @@ public record LogSettings(int segmentBytes, int frameBytesMax, int pendingBytesM
 
     private static final int MIB = 1 << 20;
 
-    public static final LogSettings DEFAULT = new LogSettings(64 * MIB, MIB, 16 * MIB, Duration.ofMillis(20));
+    public static final LogSettings DEFAULT = new LogSettings(16 * MIB, MIB, 16 * MIB, Duration.ofMillis(20));
 
     public LogSettings {
         if (frameBytesMax < 1 || frameBytesMax > MIB) throw new IllegalArgumentException("a frame holds 1 byte to 1 MiB: " + frameBytesMax);
