@@ -93,6 +93,11 @@ class GzipIT {
     }
 
     @Test
+    void ignoresAHeaderValueThatIsNoContentCoding() throws IOException {
+        assertThat(post("/add", "UTF-8", ADD.getBytes(StandardCharsets.UTF_8)).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void appliesTheSizeLimitsToTheDecompressedBody() throws IOException {
         String atLimit = ADD + " ".repeat((1 << 20) - ADD.length());
         for (var response : List.of(

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryParameters {
 
+    private static final int PARAMETERS_MAX = 1_000;
+
     private final Map<String, String> values = new LinkedHashMap<>();
 
     public QueryParameters(@Nullable String query) {
@@ -21,11 +23,12 @@ public final class QueryParameters {
         for (int from = 0; from < query.length(); ) {
             int amp = query.indexOf('&', from);
             int to = amp < 0 ? query.length() : amp;
-            int equals = query.indexOf('=', from);
-            if (equals < 0 || equals > to) equals = to;
+            int equals = query.indexOf('=', from, to);
+            if (equals < 0) equals = to;
             if (to > from) {
                 String name = decoded("a parameter name", query.substring(from, equals));
                 values.put(name, equals == to ? "" : decoded(name, query.substring(equals + 1, to)));
+                if (values.size() > PARAMETERS_MAX) throw TextRefusal.query("more than " + PARAMETERS_MAX + " parameters");
             }
             from = to + 1;
         }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,10 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
     private final RequestMemory memory;
     private @Nullable GZIPInputStream decoder;
 
+    /** Other values are ignored, because some clients send a character set such as {@code UTF-8} in this header. */
+    private static final Set<String> CONTENT_CODINGS =
+            Set.of("gzip", "x-gzip", "br", "deflate", "zstd", "compress", "x-compress", "snappy", "lz4", "bzip2", "xz");
+
     GzipRequest(HttpServletRequest request, RequestMemory memory) {
         super(request);
         this.memory = memory;
@@ -36,14 +41,14 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
     /**
      * Returns whether the body is compressed with gzip.
      *
-     * @throws HttpRejection with status 415 if the body has any other encoding
+     * @throws HttpRejection with status 415 if the body has another content coding
      */
     static boolean isGzip(HttpServletRequest request) {
         if (request.getHeader(HEADER) == null) return false;
         String header = String.join(", ", Collections.list(request.getHeaders(HEADER)));
         List<String> encodings = List.of(header.toLowerCase(Locale.ROOT).split(",")).stream()
                 .map(String::strip)
-                .filter(name -> !name.isEmpty() && !name.equals("identity"))
+                .filter(CONTENT_CODINGS::contains)
                 .toList();
         if (encodings.isEmpty()) return false;
         if (encodings.equals(List.of("gzip")) || encodings.equals(List.of("x-gzip"))) return true;

@@ -3,6 +3,8 @@ package io.lynse.http.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,5 +51,12 @@ class QueryParametersTest {
         assertThatThrownBy(() -> new QueryParameters("a=%zz")).isInstanceOf(TextRefusal.class);
         assertThatThrownBy(() -> new QueryParameters("a=%4")).isInstanceOf(TextRefusal.class);
         assertThatThrownBy(() -> new QueryParameters("a=%4z")).isInstanceOf(TextRefusal.class);
+    }
+
+    @Test
+    void rejectsMoreThanAThousandParameters() {
+        String query = IntStream.rangeClosed(0, 1_000).mapToObj(n -> "p" + n).collect(Collectors.joining("&"));
+
+        assertThatThrownBy(() -> new QueryParameters(query)).hasMessageContaining("more than 1000 parameters");
     }
 }
