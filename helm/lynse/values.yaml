@@ -53,7 +53,7 @@ shard:
     pullPolicy: IfNotPresent
   # HTTP port; gRPC is that plus 10000, or minus 10000 above 55535. Part of every shard node's address, so it must not change later.
   port: 7638
-  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit.
+  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit, and at least `1g`.
   heap: ""
   # Largest memory for small tables, filters and network buffers outside the heap.
   directMemory: 2g
@@ -114,7 +114,7 @@ coordinator:
   replicas: 2
   # HTTP port.
   port: 7637
-  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit.
+  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit, and at least `512m`.
   heap: ""
   # Largest memory outside the heap for network buffers.
   directMemory: 1g

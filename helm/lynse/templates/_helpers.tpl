@@ -128,13 +128,13 @@ http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namesp
   "databases" .Values.cluster.databases "shard_groups" $groups "metadata_owners" $owners | toPrettyJson -}}
 {{- end -}}
 
-{{- /* Environment of both services. Arguments: root, service (values of shard or coordinator). */ -}}
+{{- /* Environment of both services. Arguments: root, service (values of shard or coordinator), minHeap. */ -}}
 {{- define "lynse.settings" -}}
 {{- range $name, $value := merge (dict) .service.settings .root.Values.settings }}
 - name: {{ $name }}
   value: {{ include "lynse.text" $value }}
 {{- end }}
-{{- $heap := ternary "-XX:MaxRAMPercentage=25" (printf "-Xmx%s" .service.heap) (empty .service.heap) }}
+{{- $heap := ternary (printf "-XX:MaxRAMPercentage=25 -XX:MinHeapSize=%s" .minHeap) (printf "-Xmx%s" .service.heap) (empty .service.heap) }}
 - name: JDK_JAVA_OPTIONS
   value: {{ printf "%s -XX:MaxDirectMemorySize=%s %s" $heap .service.directMemory .service.javaOptions | trim | quote }}
 {{- end -}}

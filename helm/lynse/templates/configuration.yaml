@@ -29,8 +29,8 @@ data:
   {{ $.Values.auth.shardKeyEntry }}: {{ trim . | b64enc | quote }}
   {{- end }}
   # Written even when empty. This overwrites retired keys in a Secret that was created with stringData.
-  accepted-client-keys: {{ trim .Values.auth.acceptedClientKeys | b64enc | quote }}
-  accepted-shard-keys: {{ trim .Values.auth.acceptedShardKeys | b64enc | quote }}
+  accepted-client-keys: {{ .Values.auth.acceptedClientKeys | default "" | trim | b64enc | quote }}
+  accepted-shard-keys: {{ .Values.auth.acceptedShardKeys | default "" | trim | b64enc | quote }}
 {{- end }}
 {{- if .Values.serviceAccount.create }}
 ---

@@ -92,7 +92,7 @@ spec:
                   key: accepted-shard-keys
                   optional: true
             {{- end }}
-            {{- include "lynse.settings" (dict "root" . "service" .Values.coordinator) | trim | nindent 12 }}
+            {{- include "lynse.settings" (dict "root" . "service" .Values.coordinator "minHeap" "512m") | trim | nindent 12 }}
           ports:
             - name: http
               containerPort: {{ .Values.coordinator.port }}

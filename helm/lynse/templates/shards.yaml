@@ -59,7 +59,7 @@ spec:
                   key: accepted-shard-keys
                   optional: true
             {{- end }}
-            {{- include "lynse.settings" (dict "root" $ "service" $.Values.shard) | trim | nindent 12 }}
+            {{- include "lynse.settings" (dict "root" $ "service" $.Values.shard "minHeap" "1g") | trim | nindent 12 }}
           ports:
             - name: http
               containerPort: {{ $.Values.shard.port }}

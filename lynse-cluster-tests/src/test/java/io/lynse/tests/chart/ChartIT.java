@@ -243,6 +243,8 @@ class ChartIT {
         assertThat(secretEntries(rotated)).isEqualTo(Map.of(
                 "client-key", "for-clients", "accepted-client-keys", "",
                 "shard-key", "between-nodes", "accepted-shard-keys", ""));
+        Manifests blank = render(production, "--set", "auth.acceptedClientKeys=null,auth.acceptedShardKeys=null");
+        assertThat(secretEntries(blank)).isEqualTo(secretEntries(rotated));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -263,7 +265,7 @@ class ChartIT {
     void theHeapFollowsTheMemoryLimitUnlessItIsSet() throws IOException {
         Path defaults = Helm.CHART.resolve("ci/defaults.yaml");
         assertThat(javaOptions(render(defaults))).hasSize(3)
-                .allSatisfy(options -> assertThat(options).contains("-XX:MaxRAMPercentage=25").doesNotContain("-Xmx"));
+                .allSatisfy(options -> assertThat(options).contains("-XX:MaxRAMPercentage=25", "-XX:MinHeapSize=").doesNotContain("-Xmx"));
         assertThat(javaOptions(render(defaults, "--set", "shard.heap=3g,coordinator.heap=3g"))).hasSize(3)
                 .allSatisfy(options -> assertThat(options).contains("-Xmx3g"));
     }
