@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * @param epoch   raised by every promotion
  * @param version raised by every accepted change of the set, also by one that changes nothing: an outcome that a primary
  *                could not learn is settled by reading a higher version
- * @param floor   an LSN that was committed when a member last left the in-sync set. An in-sync member whose log ends
- *                before it was restored from an old disk. Only a forced promotion lowers it.
+ * @param floor   an LSN that was committed at the last failover or when a replica was last marked stale. An in-sync
+ *                member whose log ends before it was restored from an old disk. Only a forced promotion lowers it.
  */
 public record ShardGroupImage(
         ShardGroupId id, MemberImage primary, Epoch epoch, long version, List<ReplicaImage> replicas, Lsn floor) {

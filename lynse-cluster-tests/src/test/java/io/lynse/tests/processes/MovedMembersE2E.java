@@ -63,6 +63,27 @@ class MovedMembersE2E {
         }
     }
 
+    /** The restarted replica waits for the primary as its witness, so neither leads until the move. */
+    @Test
+    void aPrimaryIsFollowedToItsNewAddressAfterTheWholeGroupRestarted() throws IOException {
+        write();
+        Node primary = group.member(0);
+        Node replica = group.member(1);
+        try (Node primaryThere = elsewhere(primary)) {
+            replica.kill();
+            primary.kill();
+            replica.start().awaitReady();
+            primaryThere.start().awaitReady();
+
+            group.done("move", moved(primary, primaryThere));
+
+            group.awaitState(primaryThere, "primary", "active");
+            group.awaitState(replica, "primary", "active");
+            write();
+            assertThat(group.count(rows)).isEqualTo(written);
+        }
+    }
+
     /** The node as it is found on its disk, at another port. */
     private Node elsewhere(Node node) throws IOException {
         return Node.shard(node.name(), FreePorts.find(1).getFirst(), group.folder());

@@ -83,6 +83,17 @@ class ScenarioTest {
         assertThat(node(0).leading()).isNotNull();
     }
 
+    @Test
+    void aRestartedReplicaDoesNotWaitForAPrimaryWhoseDiskWasWiped() {
+        cluster.runFor(6 * SECOND);
+        List.of(node(0), node(1)).forEach(SimNode::crash);
+        node(0).wipe();
+        List.of(node(0), node(1)).forEach(SimNode::start);
+
+        assertThat(cluster.heal()).containsExactly(group());
+        assertThat(group().primary()).isSameAs(node(1));
+    }
+
     /** One directory is copied to the same address twice. The second copy has the identity of an in-sync member. */
     @Test
     void aSecondCopyOfAnAdoptedDiskIsTreatedAsAnOldDiskOfThatMember() {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Decides whether a restarted in-sync member may be promoted. Its data directory may have been replaced by an old copy,
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li><b>Floor.</b> Its log must reach the group's floor, and every LSN that an in-sync member reports as committed.
+ *       A stale member's report counts too if its last entry is from the current epoch.
  *   <li><b>Witness.</b> If the group has other in-sync members, at least one must have reported, and the restarted
  *       member's log must not be behind any reported log. A member with a corrupt replica is not a witness.
  * </ul>
@@ -49,10 +49,15 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
     }
 
     private Lsn floor() {
-        Stream<Lsn> committed = group.activeMembers().stream()
-                .flatMap(member -> Stream.ofNullable(reports.get(member)))
-                .map(report -> report.log().committed());
-        return committed.reduce(group.floor(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+        Lsn floor = group.floor();
+        for (MemberImage member : group.members()) {
+            MemberReport report = reports.get(member);
+            if (report == null) continue;
+            // A stale member's entries of earlier epochs may have been discarded by a forced promotion.
+            boolean counts = group.activeMembers().contains(member) || report.log().lastEpoch().equals(group.epoch());
+            if (counts && report.log().committed().compareTo(floor) > 0) floor = report.log().committed();
+        }
+        return floor;
     }
 
     private Optional<String> witnessObjection(MemberImage member, LogReport log) {

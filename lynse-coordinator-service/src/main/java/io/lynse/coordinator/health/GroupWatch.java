@@ -234,12 +234,19 @@ public final class GroupWatch {
         if (primary.last() instanceof Sighting.Odd) return new Disputed(group.id(), group.primary() + " answers, but not as a member");
         if (primary.lastMet() == null && !primary.unhealthy()) return null;
         var reports = new HashMap<MemberImage, MemberReport>();
+        boolean witnessMayCome = false;
         for (MemberImage member : group.members()) {
             // A primary counts until its breaker says otherwise, a candidate only with what it answered last.
             Sighting.Met met = member.equals(group.primary()) ? primary.lastMet() : watched(member).met();
             if (met != null && member.is(met.node())) reports.put(member, met.report());
+            // If another node answers at the address, the member's disk was replaced, and waiting for it is pointless.
+            witnessMayCome |= met == null && group.activeMembers().contains(member);
         }
-        return FailoverPolicy.decide(group, reports, settings.requireWitness());
+        FailoverDecision next = FailoverPolicy.decide(group, reports, settings.requireWitness() && witnessMayCome);
+        // The first probe of any member, even a stale one, may show that the restarted candidate's disk is old.
+        boolean tooEarly = next instanceof Promote promote && !hasSeenAll()
+                && Objects.requireNonNull(reports.get(promote.candidate())).log().unverified();
+        return tooEarly ? null : next;
     }
 
     private void act(ShardGroupImage group, long now, List<Action> out) {

@@ -16,6 +16,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CopyState;
 import io.lynse.model.Deadline;
+import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +63,8 @@ public final class GroupMembers {
         MemberImage replica = replica(group, node);
         requireEnough(group, replica);
         requireOthers(group, node, deadline);
-        return propose(new Command.MarkStale(id, replica, group.epoch(), group.version()), id, deadline);
+        ProbeOutcome primary = shards.at(group.primary().uri()).probe(deadline.atMost(ASK));
+        return propose(staleCommand(group, replica, primary), id, deadline);
     }
 
     /**
@@ -84,9 +86,17 @@ public final class GroupMembers {
         }
         requireOthers(group, node, deadline);
         requireFollower(group, replica, deadline);
-        ShardGroupImage after = propose(new Command.MarkStale(id, replica, group.epoch(), group.version()), id, deadline);
+        ShardGroupImage after = propose(staleCommand(group, replica, primary), id, deadline);
         shards.at(replica.uri()).giveUpCopy(new GroupFence(id, group.epoch()), deadline);
         return after;
+    }
+
+    /** Returns the command that marks the replica stale and, if the primary leads, raises the group's floor. */
+    private static Command staleCommand(ShardGroupImage group, MemberImage replica, ProbeOutcome primary) {
+        Lsn committed = Groups.leads(group, primary) && primary instanceof ProbeOutcome.Answered(NodeReport report)
+                ? report.committedLsn()
+                : Lsn.NONE;
+        return new Command.MarkStale(group.id(), replica, group.epoch(), group.version(), committed);
     }
 
     /** Writes would stop. The command that follows names the version of the group that was looked at here, so nobody else has left meanwhile. */

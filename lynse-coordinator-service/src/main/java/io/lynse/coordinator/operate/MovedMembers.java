@@ -1,5 +1,8 @@
 package io.lynse.coordinator.operate;
 
+import io.lynse.coordinator.failover.FailoverDecision;
+import io.lynse.coordinator.failover.FailoverPolicy;
+import io.lynse.coordinator.failover.MemberReport;
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.Promotions;
 import io.lynse.coordinator.lease.LedCommands;
@@ -16,6 +19,8 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 
 /** Follows members whose nodes got other addresses, with the disks that they had. */
 public final class MovedMembers {
@@ -42,7 +47,8 @@ public final class MovedMembers {
      */
     public ShardGroupImage move(ShardGroupId id, NodeAddress from, NodeAddress to, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
-        boolean isThere = group.members().stream().noneMatch(member -> member.uri().equals(from.uri())) && group.members().stream().anyMatch(member -> member.uri().equals(to.uri()));
+        List<String> uris = group.members().stream().map(MemberImage::uri).toList();
+        boolean isThere = !uris.contains(from.uri()) && uris.contains(to.uri());
         if (isThere && Groups.answers(shards, Groups.member(group, "to", to), deadline.atMost(ASK))) return group;
         MemberImage member = Groups.member(group, "from", from);
         if (shards.at(from.uri()).probe(deadline.atMost(ASK)) instanceof ProbeOutcome.Answered(NodeReport there) && member.is(there.nodeId())) {
@@ -52,8 +58,41 @@ public final class MovedMembers {
             throw new LynseException(LynseError.invalid("to", "to: " + to + " does not answer"));
         }
         if (!member.is(here.nodeId())) throw Groups.conflict("node " + here.nodeId() + " answers at " + to + ", which is not " + member + ": add it as a replica instead");
+        if (member.equals(group.primary())) group = settleRestartedGroup(group, here, deadline);
         ShardGroupImage after = commands.propose(new Command.MoveMember(id, member, to.uri(), group.epoch(), here.seenEpoch()), deadline).image().group(id);
         if (member.equals(group.primary())) promotions.tell(after, PromotionCause.MOVED);
         return after;
+    }
+
+    /**
+     * After a restart of the whole group, the in-sync replicas wait for the primary as their witness, but the primary
+     * answers only at its new address. This method compares the logs with its report. If a replica has more, that replica
+     * is promoted. Otherwise the replicas are marked stale, which allows the primary to move.
+     *
+     * @return the group afterwards; unchanged if a replica can take over without help
+     */
+    private ShardGroupImage settleRestartedGroup(ShardGroupImage group, NodeReport moved, Deadline deadline) {
+        List<MemberImage> replicas = group.activeMembers().stream().filter(member -> !member.equals(group.primary())).toList();
+        var reports = new HashMap<MemberImage, MemberReport>();
+        for (MemberImage replica : replicas) {
+            ProbeOutcome outcome = shards.at(replica.uri()).probe(deadline.atMost(ASK));
+            if (!(outcome instanceof ProbeOutcome.Answered(NodeReport report)) || !replica.is(report.nodeId())) continue;
+            if (!report.unverified()) return group;
+            reports.put(replica, MemberReport.of(report, group.epoch(), ASK));
+        }
+        if (reports.isEmpty()) return group;
+        reports.put(group.primary(), MemberReport.of(moved, group.epoch(), ASK));
+        if (!(FailoverPolicy.decide(group, reports, true) instanceof FailoverDecision.Promote next)) return group;
+        if (!next.candidate().equals(group.primary())) {
+            ShardGroupImage promoted = commands.propose(next.command(), deadline).image().group(group.id());
+            promotions.tell(promoted, next.cause());
+            return promoted;
+        }
+        ShardGroupImage now = group;
+        for (MemberImage replica : replicas) {
+            var stale = new Command.MarkStale(now.id(), replica, group.epoch(), now.version(), next.committed());
+            now = commands.propose(stale, deadline).image().group(group.id());
+        }
+        return now;
     }
 }

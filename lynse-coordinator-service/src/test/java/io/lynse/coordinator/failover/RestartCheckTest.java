@@ -36,6 +36,8 @@ class RestartCheckTest {
                     Map.of(A, log(7, 41), B, corrupt(CopyState.LOST, 0), C, corrupt(CopyState.DAMAGED, 41)), true),
             arguments("a corrupt replica has committed more", REPLICATED,
                     Map.of(A, log(7, 41), B, log(7, 41), C, corrupt(CopyState.DAMAGED, 42)), false),
+            arguments("a stale replica has committed more in this epoch", IDLE, Map.of(A, log(7, 41), B, committed(7, 42)), false),
+            arguments("a stale replica has committed more in an earlier epoch", IDLE, Map.of(A, log(6, 41), B, committed(6, 42)), true),
             arguments("the log reaches the floor", withFloor(41), Map.of(A, log(7, 41)), true),
             arguments("the log ends below the floor", withFloor(42), Map.of(A, log(7, 41)), false));
 
@@ -60,6 +62,10 @@ class RestartCheckTest {
 
     private static MemberReport log(long lastEpoch, long last) {
         return report(new LogReport(new Epoch(lastEpoch), new Lsn(last), Lsn.NONE, true), CopyState.WHOLE);
+    }
+
+    private static MemberReport committed(long lastEpoch, long lsn) {
+        return report(new LogReport(new Epoch(lastEpoch), new Lsn(lsn), new Lsn(lsn), true), CopyState.WHOLE);
     }
 
     private static MemberReport corrupt(CopyState copy, long committed) {
