@@ -101,7 +101,7 @@ class LackingCollectionTest {
     @Test
     void aPrimarySaysSoAndKeepsWhatItHasThoughAReplicaIsHeard() throws IOException {
         start(view(1, self(), OTHER), E1);
-        assertThat(member.see(view(2, self(), OTHER), URI)).isEmpty();
+        promote();
         var fence = new Fence(GROUP, new Epoch(2));
         Lsn last = engine.lastLsn();
         member.received(OTHER, new Report(fence, 1, new EpochHistory(engine.log().epochs()), last));
@@ -118,7 +118,7 @@ class LackingCollectionTest {
         look();
         assertThat(member.report().leads()).isFalse();
         assertSaysSoAndKeepsIt();
-        assertThat(member.see(view(2, self(), OTHER), URI)).isEmpty();
+        promote();
         look();
         assertThat(member.report().leads()).isTrue();
         assertSaysSoAndKeepsIt();
@@ -150,6 +150,12 @@ class LackingCollectionTest {
         member.received(OTHER, new Hello(new Fence(GROUP, new Epoch(2)), 1, self()));
         look();
         assertThat(engine.givenUp()).extracting(GivenUp::state).isEqualTo(CopyState.DAMAGED);
+    }
+
+    /** A coordinator probes a restarted member with the current view before it promotes the member. */
+    private void promote() {
+        assertThat(member.see(view(1, self(), OTHER), URI)).isEmpty();
+        assertThat(member.see(view(2, self(), OTHER), URI)).isEmpty();
     }
 
     private void assertSaysSoAndKeepsIt() {
