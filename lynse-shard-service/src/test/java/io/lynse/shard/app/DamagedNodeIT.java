@@ -145,6 +145,7 @@ class DamagedNodeIT {
         Path directory = copyOf(MEMBER);
         flipAByteInTheMiddleOfWhatIsWritten(files(directory.resolve(FOLDER_OF_BAD), ".si").getFirst());
         try (var node = RunningNode.start(directory)) {
+            join(node, 9); // the probe on which the promotion is decided
             assertThat(join(node, 10)).isEmpty();
             var collections = asked(node, stub -> stub.listCollections(list(10))).getCollectionsList();
             assertThat(collections).extracting(state -> state.getCollection() + " " + state.getRows()).containsExactlyInAnyOrder("good 2", "bad 0");
@@ -159,6 +160,7 @@ class DamagedNodeIT {
         Path directory = copyOf(MEMBER);
         flipAByteInTheMiddleOfWhatIsWritten(directory.resolve("catalog"));
         try (var node = RunningNode.start(directory)) {
+            join(node, 9);
             join(node, 10);
             ProbeReply probe = asked(node, stub -> stub.probe(ProbeRequest.getDefaultInstance()));
             assertThat(probe.getCanLead()).isFalse();

@@ -120,6 +120,12 @@ final class RunningShard implements AutoCloseable {
         return probe(view(epoch, epoch));
     }
 
+    /** A coordinator probes a restarted member with the current view before it promotes the member. */
+    void promoteAfterRestart(long epoch) {
+        probe(view(epoch - 1, epoch - 1));
+        promote(epoch);
+    }
+
     ProbeReply probe(GroupView view) {
         return stub().probe(ProbeRequest.newBuilder().setView(view).setUri(URI).build());
     }

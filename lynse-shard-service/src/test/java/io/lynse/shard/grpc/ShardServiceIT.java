@@ -215,7 +215,7 @@ class ShardServiceIT extends PromotedShard {
     void tooLargeIsRefusedBeforeItIsSent() throws IOException {
         shard.close();
         shard = new RunningShard(directory, ApiKeys.NONE, null, new GrpcSettings(true, 0, DataSize.ofKilobytes(64)), DataSize.ofKilobytes(100));
-        shard.promote(2);
+        shard.promoteAfterRestart(2);
         assertRefused(() -> shard.write(header(2, EntryType.WRITE_ROWS_VALUE, 1, 70_000), List.of()), new LynseError.PayloadTooLarge(70_000, 65_536));
         assertRefusedWith(LynseError.PayloadTooLarge.class, () -> batchSearch(ByteString.copyFrom(new byte[70_000])));
         await().until(() -> shard.budget.taken() == 0); // given back right after the answer
@@ -225,7 +225,7 @@ class ShardServiceIT extends PromotedShard {
     void aFullBudgetRefusesAndRecovers() throws IOException {
         shard.close();
         shard = new RunningShard(directory, ApiKeys.NONE, null, new GrpcSettings(true, 0, DataSize.ofKilobytes(64)), DataSize.ofKilobytes(100));
-        shard.promote(2);
+        shard.promoteAfterRestart(2);
         var slow = new RunningShard.Collector<WriteReply>();
         var held = shard.async().write(slow);
         held.onNext(WriteChunk.newBuilder().setHeader(header(2, EntryType.COMPACT_VALUE, 1, 60_000)).build());
