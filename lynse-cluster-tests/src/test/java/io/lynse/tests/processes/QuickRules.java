@@ -20,7 +20,7 @@ record QuickRules(List<String> alerts, String text) {
     private static final String QUICK_WINDOW = "[20s]";
     private static final Pattern OFFSET = Pattern.compile("offset \\d+m");
     private static final String QUICK_OFFSET = "offset 5s";
-    private static final Pattern LAG = Pattern.compile("(lag_seconds\\)) > \\d+");
+    private static final Pattern LAG = Pattern.compile("(lag_seconds[^)]*\\)) > \\d+");
 
     QuickRules {
         alerts = List.copyOf(alerts);
