@@ -304,7 +304,8 @@
       <properties>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <lynse.it.classes>**/*E2E.java</lynse.it.classes>
+        <!-- LargeBodiesE2E saturates the machine, so .ci/full runs it alone. -->
+        <lynse.it.classes>**/*E2E.java, !**/LargeBodiesE2E.java</lynse.it.classes>
         <lynse.it.tags>!smoke | long</lynse.it.tags>
         <lynse.test.excluded>none</lynse.test.excluded>
       </properties>
