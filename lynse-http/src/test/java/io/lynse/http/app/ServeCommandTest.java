@@ -100,7 +100,7 @@ class ServeCommandTest {
     void prefersFlagThenEnvironmentThenFileThenDefault() throws IOException {
         Path file = Files.writeString(folder.resolve("a.json"), """
                 {"port": 4, "host": "h4", "data_dir": "d4", "json_limit_mb": 4, "own": "file",
-                 "server": {"port": 3, "host": "h3", "data_dir": "d3"}, "cluster_config": "for the other role"}""");
+                 "server": {"port": 3, "host": "h3", "data_dir": "d3"}, "cluster_config": "for the other role", "require_witness": false}""");
         var command = run(List.of("--port=1", "--config", file.toString()), Map.of("LYNSE_PORT", "2", "LYNSE_HOST", "h2", "LYNSE_API_KEY", "")).command();
         assertThat(command.properties).contains(entry("server.port", 1), entry("server.address", "h2"), entry("lynse.data-dir", "d3"),
                 entry("lynse.http.json-limit", "4MB"), entry("lynse.http.payload-limit", "512MB"));
