@@ -90,7 +90,7 @@ final class DiskFaults {
 
     /** The group waits, so the operator puts the current disk back. */
     private void putBack(SimNode node, SimDisk copy, SimDisk current) {
-        if (node.disk != copy || !node.identity().equals(node.group.image().primary())) return;
+        if (node.disk != copy || !copy.isRolledBack() || !node.identity().equals(node.group.image().primary())) return;
         node.crash();
         current.standing = copy.standing;
         node.replaceDisk(current, false);
