@@ -24,6 +24,7 @@
   </licenses>
 
   <modules>
+    <module>lynse-testkit</module>
     <module>lynse-proto</module>
     <module>lynse-metadata</module>
     <module>lynse-engine</module>
@@ -83,6 +84,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-backward-codecs</artifactId><version>${lucene.version}</version></dependency>

@@ -2,7 +2,7 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.disk.WatchedFiles;
+import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.model.CollectionId;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.UpdateCollection;

@@ -8,7 +8,7 @@ import static io.lynse.engine.HnswFixture.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.disk.WatchedFiles;
+import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.engine.index.Distances;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.disk.Change;
-import io.lynse.engine.disk.DiskWatcher;
-import io.lynse.engine.disk.WatchedFiles;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.DiskWatcher;
+import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.engine.log.LogSettings;
 import io.lynse.engine.space.DiskLevel;
 import io.lynse.engine.space.DiskSpace;

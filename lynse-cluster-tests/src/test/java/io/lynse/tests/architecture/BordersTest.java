@@ -40,6 +40,6 @@ class BordersTest {
 
     /** The tests of a module lie in the product's own packages; only what is shipped is judged. */
     private static boolean isProduct(Location location) {
-        return !location.contains("/test-classes/");
+        return !location.contains("/test-classes/") && !location.contains("/io/lynse/testkit/");
     }
 }

@@ -1,7 +1,7 @@
 package io.lynse.engine.crash;
 
-import io.lynse.engine.disk.Change;
-import io.lynse.engine.disk.DiskWatcher;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.DiskWatcher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.lynse.engine.crash;
 
-import io.lynse.engine.disk.Change;
+import io.lynse.testkit.disk.Change;
 import java.nio.file.Path;
 
 /** What an engine is doing, as its changes of the disk tell. */

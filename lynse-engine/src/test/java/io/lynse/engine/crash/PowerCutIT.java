@@ -3,13 +3,15 @@ package io.lynse.engine.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.lynse.testkit.disk.UnforcedDisk;
+
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineOpenException;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.disk.Change;
-import io.lynse.engine.disk.WatchedFiles;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.engine.log.LogSettings;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -155,7 +157,7 @@ class PowerCutIT {
         try {
             engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log());
         } catch (EngineOpenException off) {
-            if (!disk.isOff()) throw off;
+            if (!disk.isPoweredOff()) throw off;
             return;
         }
         try (engine) {
@@ -181,7 +183,7 @@ class PowerCutIT {
         try {
             Comparison.same(engine, model);
         } catch (LynseException | AssertionError failed) {
-            if (!disk.isOff()) throw failed;
+            if (!disk.isPoweredOff()) throw failed;
         }
     }
 }

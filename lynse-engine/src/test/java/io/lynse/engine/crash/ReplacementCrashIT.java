@@ -2,6 +2,8 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.disk.UnforcedDisk;
+
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineOpenException;
 import io.lynse.engine.EngineSettings;
@@ -11,9 +13,9 @@ import io.lynse.engine.GivenUp;
 import io.lynse.engine.IncomingCopy;
 import io.lynse.engine.LiveCopy;
 import io.lynse.engine.TestEngine;
-import io.lynse.engine.disk.Change;
-import io.lynse.engine.disk.DiskWatcher;
-import io.lynse.engine.disk.WatchedFiles;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.DiskWatcher;
+import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CopyState;
@@ -134,7 +136,7 @@ class ReplacementCrashIT {
             disk.cutPowerAfter(changes);
             replace(engine, () -> {});
         } catch (UncheckedIOException | LynseException | EngineOpenException off) {
-            assertThat(disk.isOff()).as(when).isTrue();
+            assertThat(disk.isPoweredOff()).as(when).isTrue();
         }
         disk.powerIsBack(random);
         boolean isNew;

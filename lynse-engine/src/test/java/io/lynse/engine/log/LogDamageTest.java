@@ -3,6 +3,8 @@ package io.lynse.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.testkit.disk.FaultyDisk;
+
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import java.io.IOException;
@@ -191,7 +193,7 @@ class LogDamageTest {
     }
 
     private static WriteAheadLog open(FaultyDisk disk, long needed) throws IOException {
-        var ids = new Random(disk.operations() + 7);
-        return WriteAheadLog.open(disk, LogScenario.SMALL, Runnable::run, ids::nextLong, new Lsn(needed));
+        var ids = new Random(disk.changeCount() + 7);
+        return WriteAheadLog.open(new FaultyLogDisk(disk), LogScenario.SMALL, Runnable::run, ids::nextLong, new Lsn(needed));
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.testkit.disk.FaultyDisk;
+
 import io.lynse.model.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,14 +27,14 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
     void aFullDiskIsWaitedForAndLosesNothing() {
         append(ONE, 10);
         log.sync(new Lsn(1)).join();
-        disk.full(true);
+        disk.setFull(true);
         for (int i = 0; i < 40; i++) append(ONE, 200); // more than a segment holds
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
         Awaitility.await().until(() -> log.diskSilence().toMillis() > 100);
         assertThat(sync).isNotDone();
         assertThat(entries(1)).as("readable all the same").hasSize(41);
-        disk.full(false);
+        disk.setFull(false);
         assertThat(sync.join()).isEqualTo(new Lsn(41));
         assertThat(log.isStalled()).isFalse();
         Awaitility.await().until(() -> log.diskSilence().isZero());
@@ -59,7 +61,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
     void aLogThatWaitsForRoomIsTrimmedMeanwhileAndGoesOnInTheRoomThatThisGives() {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
-        disk.full(true);
+        disk.setFull(true);
         for (int i = 0; i < 15; i++) append(ONE, 200); // as many as a segment holds, and this one has some
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
@@ -77,7 +79,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
     void aTrimAskedForBeforeTheDiskTurnsOutToBeFullIsDoneToo() {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
-        disk.full(true);
+        disk.setFull(true);
         for (int i = 0; i < 15; i++) append(ONE, 200); // nobody waits for them: the trim is what wakes the log
         trimTo(150);
         assertThat(log.firstLsn().value()).isBetween(100L, 150L);
@@ -86,7 +88,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
 
     @Test
     void theOnlySegmentOnDiskStaysUntilTheNextIsThere() throws IOException {
-        disk.full(true); // no spare file is made ahead
+        disk.setFull(true); // no spare file is made ahead
         for (int i = 0; i < 15; i++) append(ONE, 200);
         log.sync(new Lsn(15)).join();
         append(ONE, 200); // begins a segment that finds no room
@@ -97,7 +99,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
         try (WriteAheadLog found = open(disk.afterKill())) {
             assertThat(found.lastLsn()).as("a log without a segment has forgotten its numbers").isEqualTo(new Lsn(15));
         }
-        disk.full(false);
+        disk.setFull(false);
         log.sync(new Lsn(16)).join();
         trimTo(16);
         assertThat(log.firstLsn()).isEqualTo(new Lsn(16));
@@ -107,13 +109,13 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
     void aCloseDoesNotWaitForRoomAndTellsThoseWhoDo() {
         append(ONE, 10);
         log.sync(new Lsn(1)).join();
-        disk.full(true);
+        disk.setFull(true);
         for (int i = 0; i < 40; i++) append(ONE, 200);
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
         log.close();
         assertThatThrownBy(sync::join).isInstanceOf(CompletionException.class).hasCauseInstanceOf(LogFailedException.class);
-        disk.full(false);
+        disk.setFull(false);
         restart();
         assertThat(entries(1)).hasSizeGreaterThanOrEqualTo(1);
     }

@@ -2,6 +2,8 @@ package io.lynse.engine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.disk.FaultyDisk;
+
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import java.io.IOException;
@@ -82,8 +84,8 @@ abstract class LogOnFaultyDisk {
 
     static WriteAheadLog open(FaultyDisk disk, LogSettings settings) {
         try {
-            var ids = new Random(disk.operations());
-            return WriteAheadLog.open(disk, settings, Runnable::run, ids::nextLong);
+            var ids = new Random(disk.changeCount());
+            return WriteAheadLog.open(new FaultyLogDisk(disk), settings, Runnable::run, ids::nextLong);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }

@@ -2,6 +2,8 @@ package io.lynse.engine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.disk.FaultyDisk;
+
 import java.io.IOException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,8 @@ package io.lynse.engine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.disk.FaultyDisk;
+
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import java.io.IOException;
@@ -82,7 +84,7 @@ final class LogScenario {
 
     private WriteAheadLog open() throws IOException {
         var ids = new Random(random.nextLong());
-        return WriteAheadLog.open(disk, SMALL, Runnable::run, ids::nextLong);
+        return WriteAheadLog.open(new FaultyLogDisk(disk), SMALL, Runnable::run, ids::nextLong);
     }
 
     private void crash(FaultyDisk found) throws IOException {

@@ -3,6 +3,8 @@ package io.lynse.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.testkit.disk.FaultyDisk;
+
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
@@ -182,7 +184,7 @@ class RetentionTest {
     private static WriteAheadLog open() {
         try {
             var ids = new Random(1);
-            return WriteAheadLog.open(new FaultyDisk(), LogScenario.SMALL, Runnable::run, ids::nextLong);
+            return WriteAheadLog.open(new FaultyLogDisk(new FaultyDisk()), LogScenario.SMALL, Runnable::run, ids::nextLong);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }

@@ -1,4 +1,4 @@
-package io.lynse.engine.disk;
+package io.lynse.testkit.disk;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;

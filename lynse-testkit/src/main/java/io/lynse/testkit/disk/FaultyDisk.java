@@ -1,8 +1,9 @@
-package io.lynse.engine.log;
+package io.lynse.testkit.disk;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
  * A disk in memory that forgets what was not forced when the power goes. Written bytes are kept or lost in sectors of
  * {@value #SECTOR} bytes, each on its own; creations, renames and deletions up to some point in their order.
  */
-final class FaultyDisk implements LogDisk {
+public final class FaultyDisk extends FaultInjectingDisk {
 
     private static final int SECTOR = 32;
 
@@ -57,41 +58,26 @@ final class FaultyDisk implements LogDisk {
     private final Map<String, Integer> forcedNames = new TreeMap<>();
     private final List<NameChange> unforced = new ArrayList<>();
     private int created;
-    private boolean forgetful; // force does nothing
-    private int operationsLeft = Integer.MAX_VALUE;
-    private int operations;
     private boolean failNextForce;
-    private boolean full;
     private volatile Runnable beforeOpen = () -> {};
     private volatile Runnable beforeForce = () -> {};
 
+    public FaultyDisk() {
+        super(SECTOR, _ -> true);
+    }
+
     /** A disk that lies: it says that bytes are safe and does nothing for them. */
-    FaultyDisk ignoringForce() {
-        forgetful = true;
+    public FaultyDisk ignoringForce() {
+        setEffectiveFsyncs(change -> !(change instanceof Change.Force));
         return this;
     }
 
-    /** After this many more changes, nothing works any more. */
-    synchronized void cutPowerAfter(int changes) {
-        operationsLeft = changes;
-    }
-
-    synchronized void failNextForce() {
+    public synchronized void failNextForce() {
         failNextForce = true;
     }
 
-    /** Whether no file may grow any more. */
-    synchronized void full(boolean noRoom) {
-        full = noRoom;
-    }
-
-    /** Changes made so far. */
-    synchronized int operations() {
-        return operations;
-    }
-
     /** The disk as it is found when the power is back. */
-    synchronized FaultyDisk afterPowerCut(Random random) {
+    public synchronized FaultyDisk afterPowerCut(Random random) {
         var disk = new FaultyDisk();
         disk.names.putAll(forcedNames);
         for (NameChange change : unforced.subList(0, random.nextInt(unforced.size() + 1))) change.apply(disk.names);
@@ -104,23 +90,23 @@ final class FaultyDisk implements LogDisk {
             disk.contents.put(number, left);
         }
         disk.created = created;
-        disk.forgetful = forgetful;
+        disk.setEffectiveFsyncs(effectiveFsyncs());
         return disk;
     }
 
     /** The disk as it is found when only the process died: all is there, but what was not forced is still not. */
-    synchronized FaultyDisk afterKill() {
+    public synchronized FaultyDisk afterKill() {
         var disk = new FaultyDisk();
         disk.names.putAll(names);
         disk.forcedNames.putAll(forcedNames);
         disk.unforced.addAll(unforced);
         contents.forEach((number, content) -> disk.contents.put(number, content.copy()));
         disk.created = created;
-        disk.forgetful = forgetful;
+        disk.setEffectiveFsyncs(effectiveFsyncs());
         return disk;
     }
 
-    private static byte[] survivor(Content content, int fate, Random random) {
+    private byte[] survivor(Content content, int fate, Random random) {
         return switch (fate) {
             case 0 -> content.now.clone(); // all of it made it
             case 1 -> content.forced.clone(); // nothing did
@@ -128,27 +114,23 @@ final class FaultyDisk implements LogDisk {
         };
     }
 
-    private static byte[] mixture(Content content, double lost, Random random) {
+    private byte[] mixture(Content content, double lost, Random random) {
         byte[] bytes = content.now.clone();
-        for (int from = 0; from < bytes.length; from += SECTOR) {
-            int to = Math.min(bytes.length, from + SECTOR);
-            if (random.nextDouble() >= lost) continue;
-            for (int i = from; i < to; i++) bytes[i] = i < content.forced.length ? content.forced[i] : 0;
-        }
+        revertSectors(bytes, content.forced, lost, random);
         return bytes;
     }
 
-    synchronized void flip(String name, int offset, int mask) {
+    public synchronized void flip(String name, int offset, int mask) {
         content(name).now[offset] ^= (byte) mask;
         content(name).changed(offset, offset + 1);
     }
 
-    synchronized void shorten(String name, int bytes) {
+    public synchronized void shorten(String name, int bytes) {
         Content content = content(name);
         content.now = Arrays.copyOf(content.now, bytes);
     }
 
-    synchronized byte[] bytes(String name) {
+    public synchronized byte[] bytes(String name) {
         return content(name).now.clone();
     }
 
@@ -158,95 +140,87 @@ final class FaultyDisk implements LogDisk {
         return Objects.requireNonNull(contents.get(number));
     }
 
-    private void change() throws IOException {
-        if (operationsLeft <= 0) throw new IOException("the power is off");
-        operationsLeft--;
-        operations++;
-    }
-
-    private void changeName(NameChange change) throws IOException {
-        change();
+    private void changeName(Change described, NameChange change) throws IOException {
+        admit(described);
         change.apply(names);
         unforced.add(change);
     }
 
-    @Override
     public synchronized List<String> list() {
         return List.copyOf(names.keySet());
     }
 
-    @Override
-    public synchronized File create(String name) throws IOException {
+    public synchronized MemoryFile create(String name) throws IOException {
         int number = created++;
         contents.put(number, new Content());
-        changeName(files -> files.put(name, number));
-        return new MemoryFile(content(name));
+        changeName(new Change.Create(pathOf(name)), files -> files.put(name, number));
+        return new MemoryFile(pathOf(name), content(name));
     }
 
     /** From now on this is run whenever a file is to be opened, by who opens it. */
-    void beforeOpen(Runnable hook) {
+    public void beforeOpen(Runnable hook) {
         beforeOpen = hook;
     }
 
-    void beforeForce(Runnable hook) {
+    public void beforeForce(Runnable hook) {
         beforeForce = hook;
     }
 
-    @Override
-    public File open(String name) throws IOException {
+    public MemoryFile open(String name) throws IOException {
         beforeOpen.run();
         return opened(name);
     }
 
-    private synchronized File opened(String name) throws IOException {
+    private synchronized MemoryFile opened(String name) throws IOException {
         if (!names.containsKey(name)) throw new FileNotFoundException(name);
-        return new MemoryFile(content(name));
+        return new MemoryFile(pathOf(name), content(name));
     }
 
-    @Override
     public synchronized void rename(String from, String to) throws IOException {
         if (!names.containsKey(from)) throw new FileNotFoundException(from);
-        changeName(files -> {
+        changeName(new Change.Rename(pathOf(from), pathOf(to)), files -> {
             Integer number = files.remove(from);
             if (number != null) files.put(to, number);
         });
     }
 
-    @Override
     public synchronized void delete(String name) throws IOException {
         if (!names.containsKey(name)) throw new FileNotFoundException(name);
-        changeName(files -> files.remove(name));
+        changeName(new Change.Delete(pathOf(name)), files -> files.remove(name));
     }
 
-    @Override
     public synchronized void forceDirectory() throws IOException {
-        change();
+        admit(new Change.ForceDirectory(pathOf("")));
         unforced.clear();
         forcedNames.clear();
         forcedNames.putAll(names);
     }
 
-    @Override
     public String path(String name) {
         return "/log/" + name;
     }
 
-    private final class MemoryFile implements File {
+    private Path pathOf(String name) {
+        return Path.of(path(name));
+    }
 
+    /** An open file. Positions are byte offsets from its start. */
+    public final class MemoryFile {
+
+        private final Path path;
         private final Content content;
 
-        private MemoryFile(Content content) {
+        private MemoryFile(Path path, Content content) {
+            this.path = path;
             this.content = content;
         }
 
-        @Override
         public long size() {
             synchronized (FaultyDisk.this) {
                 return content.now.length;
             }
         }
 
-        @Override
         public void read(ByteBuffer into, long position) {
             synchronized (FaultyDisk.this) {
                 int length = Math.min(into.remaining(), content.now.length - (int) position);
@@ -254,33 +228,30 @@ final class FaultyDisk implements LogDisk {
             }
         }
 
-        @Override
         public void write(ByteBuffer from, long position) throws IOException {
             synchronized (FaultyDisk.this) {
-                change();
+                var write = new Change.Write(path, position, from.asReadOnlyBuffer());
+                admit(write);
+                checkSpace(write, content.now.length);
                 int end = (int) position + from.remaining();
-                if (full && end > content.now.length) throw new IOException("No space left on device");
                 if (end > content.now.length) content.now = Arrays.copyOf(content.now, end);
                 from.get(content.now, (int) position, from.remaining());
                 content.changed((int) position, end);
             }
         }
 
-        @Override
         public void force() throws IOException {
             beforeForce.run();
             synchronized (FaultyDisk.this) {
-                change();
+                var fsync = new Change.Force(path);
+                admit(fsync);
                 if (failNextForce) {
                     failNextForce = false;
                     content.dirty.clear(); // as Linux does: the bytes stay in memory, and no later force writes them
                     throw new IOException("the disk reported an error");
                 }
-                if (!forgetful) content.force();
+                if (effectiveFsyncs().test(fsync)) content.force();
             }
         }
-
-        @Override
-        public void close() {}
     }
 }

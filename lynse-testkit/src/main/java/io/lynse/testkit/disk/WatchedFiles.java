@@ -1,4 +1,4 @@
-package io.lynse.engine.disk;
+package io.lynse.testkit.disk;
 
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;

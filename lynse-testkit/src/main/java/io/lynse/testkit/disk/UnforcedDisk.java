@@ -1,7 +1,5 @@
-package io.lynse.engine.crash;
+package io.lynse.testkit.disk;
 
-import io.lynse.engine.disk.Change;
-import io.lynse.engine.disk.DiskWatcher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A force of a file says nothing of its name: POSIX does not, either, though some file systems do more. Different directories
  * lose independently of each other.
  */
-final class UnforcedDisk implements DiskWatcher {
+public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatcher {
 
     private static final int SECTOR = 512;
 
@@ -57,45 +55,22 @@ final class UnforcedDisk implements DiskWatcher {
     }
 
     private final Path limbo;
-    private final Predicate<Change> forced;
     private final Map<Path, Content> contents = new HashMap<>();
     private final Map<Path, List<NameChange>> names = new HashMap<>();
     private int inLimbo;
-    private long left = Long.MAX_VALUE;
-    private Predicate<Change> counted = _ -> true;
-    private boolean off;
 
     /**
      * @param limbo  an empty directory beside the tree, for deleted files
      * @param forced which forces do anything; a test build without fsync answers false
      */
-    UnforcedDisk(Path limbo, Predicate<Change> forced) {
+    public UnforcedDisk(Path limbo, Predicate<Change> forced) {
+        super(SECTOR, forced);
         this.limbo = limbo;
-        this.forced = forced;
-    }
-
-    /** After this many more changes nothing works any more. */
-    synchronized void cutPowerAfter(long changes) {
-        counted = _ -> true;
-        left = changes;
-    }
-
-    synchronized boolean isOff() {
-        return off;
-    }
-
-    /** As above, but only changes like these count. */
-    synchronized void cutPowerAt(Predicate<Change> like, int nth) {
-        counted = like;
-        left = nth - 1;
     }
 
     @Override
     public synchronized boolean before(Change change) throws IOException {
-        if (off || counted.test(change) && left-- <= 0) {
-            off = true;
-            throw new IOException("the power is off");
-        }
+        admit(change);
         Path path = change.path();
         switch (change) {
             case Change.Create _ -> {
@@ -103,13 +78,16 @@ final class UnforcedDisk implements DiskWatcher {
                 contents.put(path, new Content(0));
             }
             case Change.MakeDirectory _ -> changed(path, new NameChange.Made(path));
-            case Change.Write(Path _, long position, ByteBuffer from) -> overwritten(path, position, from.remaining());
+            case Change.Write write -> {
+                checkSpace(write, path.toFile().length());
+                overwritten(path, write.position(), write.from().remaining());
+            }
             case Change.Truncate(Path _, long bytes) -> truncated(path, bytes);
             case Change.Force _ -> {
-                if (forced.test(change)) contents.remove(path);
+                if (effectiveFsyncs().test(change)) contents.remove(path);
             }
             case Change.ForceDirectory _ -> {
-                if (forced.test(change)) names.remove(path);
+                if (effectiveFsyncs().test(change)) names.remove(path);
             }
             case Change.Delete _ -> {
                 changed(path, new NameChange.Removed(path, keep(path), contents.remove(path)));
@@ -127,7 +105,7 @@ final class UnforcedDisk implements DiskWatcher {
     }
 
     /** What the power leaves of the tree. From now on the disk works again. */
-    synchronized void powerIsBack(Random random) throws IOException {
+    public synchronized void powerIsBack(Random random) throws IOException {
         var directories = new ArrayList<>(names.entrySet());
         directories.sort(Comparator.comparing(changes -> changes.getKey().getNameCount())); // what holds others first
         for (Map.Entry<Path, List<NameChange>> changes : directories) loseNames(changes.getValue(), random);
@@ -137,8 +115,7 @@ final class UnforcedDisk implements DiskWatcher {
         }
         names.clear();
         contents.clear();
-        off = false;
-        left = Long.MAX_VALUE;
+        restorePower();
     }
 
     private void changed(Path path, NameChange change) {
@@ -202,7 +179,7 @@ final class UnforcedDisk implements DiskWatcher {
         if (content != null) contents.put(to, content);
     }
 
-    private static void loseBytes(Path path, Content content, int fate, Random random) throws IOException {
+    private void loseBytes(Path path, Content content, int fate, Random random) throws IOException {
         if (fate == 0) return; // all of it had made its way
         byte[] now = Files.readAllBytes(path);
         byte[] before = Arrays.copyOf(now, (int) Math.max(content.forcedBytes, now.length));
@@ -210,10 +187,7 @@ final class UnforcedDisk implements DiskWatcher {
         before = Arrays.copyOf(before, (int) content.forcedBytes);
         double lost = fate == 1 ? 1 : fate == 2 ? 0.5 : 0.05;
         byte[] after = Arrays.copyOf(now, Math.max(now.length, before.length));
-        for (int at = 0; at < after.length; at += SECTOR) {
-            if (random.nextDouble() >= lost) continue;
-            for (int i = at; i < Math.min(after.length, at + SECTOR); i++) after[i] = i < before.length ? before[i] : 0;
-        }
+        revertSectors(after, before, lost, random);
         int length = after.length;
         if (fate == 1) length = before.length;
         else if (now.length > before.length && random.nextBoolean()) length = before.length + random.nextInt(now.length - before.length + 1);

@@ -1,4 +1,4 @@
-package io.lynse.engine.disk;
+package io.lynse.testkit.disk;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

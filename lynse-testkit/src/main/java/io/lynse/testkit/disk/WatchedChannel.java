@@ -1,4 +1,4 @@
-package io.lynse.engine.disk;
+package io.lynse.testkit.disk;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
