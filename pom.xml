@@ -32,6 +32,7 @@
     <module>lynse-shard-service</module>
     <module>lynse-coordinator-service</module>
     <module>lynse-cli</module>
+    <module>lynse-bench</module>
     <module>lynse-cluster-tests</module>
   </modules>
 
@@ -48,7 +49,6 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.81</bouncycastle.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.0</jspecify.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
@@ -85,6 +85,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-backward-codecs</artifactId><version>${lucene.version}</version></dependency>
@@ -101,7 +102,6 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><version>${kubernetes-model.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

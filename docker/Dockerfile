@@ -17,8 +17,8 @@ COPY . .
 RUN case "$PREBUILT_JARS" in \
       '') rm -rf lynse-*/target && \
           mvn -Dmaven.test.skip -Dmaven.antrun.skip -Dspotless.check.skip \
-            -pl lynse-shard-service,lynse-coordinator-service -am package ;; \
-      1) ls lynse-*/target/*-app.jar || \
+            -pl lynse-shard-service,lynse-coordinator-service,lynse-bench -am package ;; \
+      1) ls lynse-*/target/*-app.jar lynse-bench/target/lynse-bench.jar || \
           { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
       *) echo "PREBUILT_JARS must be 1 or empty, not $PREBUILT_JARS" >&2; exit 1 ;; \
     esac
@@ -27,6 +27,9 @@ FROM ${BASE_IMAGE} AS layers
 ARG SERVICE
 COPY --from=jars /src/${SERVICE}/target/${SERVICE}-app.jar /work/app.jar
 RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work/layers
+# The shard image also runs `bench engine`. The benchmark jar is small, because it uses the service's libraries.
+COPY --from=jars /src/lynse-bench/target/lynse-bench.jar /work/bench.jar
+RUN [ "$SERVICE" != lynse-shard-service ] || cp /work/bench.jar /work/layers/application/
 
 FROM ${BASE_IMAGE}
 # Health checks and the chart's hooks ask by wget, which Temurin's image has no more.

@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** Stands in the list of commands; {@code bin/lynse} starts the shard node's jar, whose code is measured, instead of ever coming here. */
+/** Lists {@code bench} in the help. {@code bin/lynse} starts the benchmark jar instead of running this command. */
 @Command(
         name = "bench",
         description = {
@@ -18,6 +18,6 @@ final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new CommandFailed("start it as bin/lynse bench " + String.join(" ", arguments).strip() + ", which becomes the shard node's own process");
+        throw new CommandFailed("start it as bin/lynse bench " + String.join(" ", arguments).strip() + ", which runs the benchmark jar");
     }
 }

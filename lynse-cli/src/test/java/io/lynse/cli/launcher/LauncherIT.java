@@ -34,6 +34,7 @@ class LauncherIT {
     static final String SHARD = "lynse-shard-service";
     static final String COORDINATOR = "lynse-coordinator-service";
     static final String CLI = "lynse-cli";
+    static final String BENCH = "lynse-bench";
     static final List<String> TOOLS = List.of("awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
 
     @TempDir
@@ -60,7 +61,7 @@ class LauncherIT {
         String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library|proc|sys)/", folder + "/none/");
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
-        for (String module : List.of(SHARD, COORDINATOR, CLI)) {
+        for (String module : List.of(SHARD, COORDINATOR, CLI, BENCH)) {
             Files.createDirectories(home.resolve(module + "/src/main/java"));
             Files.writeString(home.resolve(module + "/src/main/java/A.java"), "class A {}");
             Files.createDirectories(jar(module).getParent());
@@ -84,7 +85,7 @@ class LauncherIT {
             arguments("serve --config coordinator.ini", Map.of("LYNSE_ROLE", "single"), SHARD, List.of("--config", "coordinator.ini")),
             arguments("serve --config missing.ini", Map.of(), SHARD, List.of("--config", "missing.ini")),
             arguments("serve --help", Map.of(), SHARD, List.of("--help")),
-            arguments("bench engine --json", Map.of("LYNSE_ROLE", "coordinator"), SHARD, List.of("bench", "engine", "--json")),
+            arguments("bench engine --json", Map.of("LYNSE_ROLE", "coordinator"), BENCH, List.of("engine", "--json")),
             arguments("status --url x", Map.of(), CLI, List.of("status", "--url", "x")),
             arguments("--help", Map.of(), CLI, List.of("--help")),
             arguments("", Map.of("LYNSE_ROLE", "coordinator"), CLI, List.of()));
@@ -101,7 +102,7 @@ class LauncherIT {
         assertThat(ran.out.get(jar + 1)).isEqualTo(jar(module).toString());
         assertThat(ran.out.subList(jar + 2, ran.out.size() - 1)).isEqualTo(given);
         assertThat(ran.out.subList(0, jar)).contains("-Xmx512m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-        assertThat(ran.out.contains("jdk.incubator.vector")).isEqualTo(module.equals(SHARD));
+        assertThat(ran.out.contains("jdk.incubator.vector")).isEqualTo(module.equals(SHARD) || module.equals(BENCH));
     }
 
     @ParameterizedTest
@@ -309,6 +310,17 @@ class LauncherIT {
         Ran missing = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(missing.err).startsWith("built");
         assertThat(missing.out).contains("demo");
+    }
+
+    @Test
+    void onlyBenchBuildsAMissingBenchmarkJar() throws Exception {
+        script(path.resolve("mvn"), "echo \"$*\"; echo jar > '" + jar(BENCH) + "'");
+        Files.delete(jar(BENCH));
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("demo")).err).isEmpty();
+
+        Ran bench = run(home.resolve("bin/lynse"), Map.of(), List.of("bench", "engine"));
+        assertThat(bench.err).contains("Building the jars", "," + BENCH + " -am package");
+        assertThat(bench.out).contains(jar(BENCH).toString(), "jdk.incubator.vector").noneMatch(line -> line.startsWith("Building"));
     }
 
     @Test

@@ -49,6 +49,7 @@ final class Borders {
                 module("http", "RouteKnowsEngine"),
                 module("shard", "ShardKnowsCoordinator"),
                 module("coordinator", "CoordinatorKnowsEngine"),
+                module("bench", "BenchKnowsCli"),
                 module("cli", "CommandKnowsHttp"));
     }
 
@@ -66,7 +67,7 @@ final class Borders {
                 new Border("the shared language does no network or file access",
                         neither("model", "java.net..", "java.nio.file..", "java.nio.channels..", "io.grpc.."), "WordWithFile"),
                 new Border("only edges and wiring know Spring in a service", onlyEdgesKnowSpring(), "FeatureWithSpring"),
-                new Border("Lucene stays in the engine", onlyIn("org.apache.lucene..", "engine"), "ShardWithLucene"),
+                new Border("Lucene stays in the engine", onlyIn("org.apache.lucene..", "engine", "bench.baseline"), "ShardWithLucene"),
                 new Border("hashing of buckets stays in the metadata", onlyIn("org.bouncycastle..", "metadata"), "CoordinatorWithBouncyCastle"),
                 new Border("Raft stays with the owners of the metadata", onlyIn("org.apache.ratis..", "shard.owner"), "CoordinatorWithRaft"),
                 new Border("circuit breakers stay with the prober and the wiring",

@@ -23,17 +23,18 @@ record Layout(String root) {
     private static final Set<String> SHARED = Set.of("engine.index.kernels", "engine.index.hnsw");
 
     /** DESIGN.md section 2: which modules of ours a module may see, besides itself and the proto packages. */
-    private static final Map<String, Set<String>> MAY_SEE = Map.of(
-            "model", Set.of(),
-            "error", Set.of(),
-            "wire", Set.of(),
-            "memory", Set.of(),
-            "metadata", Set.of(),
-            "engine", Set.of(),
-            "http", Set.of(),
-            "shard", Set.of("metadata", "engine", "http"),
-            "coordinator", Set.of("metadata", "http"),
-            "cli", Set.of());
+    private static final Map<String, Set<String>> MAY_SEE = Map.ofEntries(
+            Map.entry("model", Set.of()),
+            Map.entry("error", Set.of()),
+            Map.entry("wire", Set.of()),
+            Map.entry("memory", Set.of()),
+            Map.entry("metadata", Set.of()),
+            Map.entry("engine", Set.of()),
+            Map.entry("http", Set.of()),
+            Map.entry("shard", Set.of("metadata", "engine", "http")),
+            Map.entry("coordinator", Set.of("metadata", "http")),
+            Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
+            Map.entry("cli", Set.of()));
 
     static Set<String> maySee(String module) {
         return Objects.requireNonNull(MAY_SEE.get(module), module);

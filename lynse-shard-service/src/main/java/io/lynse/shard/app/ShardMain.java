@@ -2,7 +2,6 @@ package io.lynse.shard.app;
 
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
-import io.lynse.shard.bench.BenchCommand;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +33,7 @@ public final class ShardMain implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
-        // The benchmark of the engine needs its code and the kernels' JVM options, which this jar alone has.
-        if (args.length > 0 && args[0].equals(BENCH)) System.exit(BenchCommand.run(Arrays.copyOfRange(args, 1, args.length)));
+        if (args.length > 0 && args[0].equals(BENCH)) System.exit(BenchLauncher.run(Arrays.copyOfRange(args, 1, args.length)));
         var main = new ShardMain(FailedMember::watch);
         int code = ServeCommand.run(main, main.options, List.of(args), System.getenv());
         // On success the server's own threads keep the process up.

@@ -1,0 +1,82 @@
+package io.lynse.bench;
+
+import io.lynse.engine.Engine;
+import io.lynse.model.Condition;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.RowSelection;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.stream.IntStream;
+
+/**
+ * Searches with a filter that half of the rows fulfil, a tenth and a hundredth of them: those where the last whole number among their fields is
+ * smallest. Of packages that is their size, so that they lie anywhere. Without such a field nothing is measured.
+ */
+final class FilterTrial {
+
+    private static final double INFINITE = -1e30; // below every inner product: a search within a threshold is exact
+
+    private final Engine engine;
+    private final QueryLoad load;
+    private final String field;
+    private final long[] sorted;
+
+    FilterTrial(Engine engine, Embeddings data, QueryLoad load) {
+        this.engine = engine;
+        this.load = load;
+        field = data.fields(0).toMap().entrySet().stream().filter(value -> value.getValue() instanceof Long).map(Map.Entry::getKey).reduce("", (_, last) -> last);
+        sorted = IntStream.range(0, data.rows().count()).mapToObj(row -> data.fields(row).toMap().get(field)).filter(Long.class::isInstance).mapToLong(Long.class::cast).sorted().toArray();
+    }
+
+    void exactly(int rounds, Figures figures) {
+        if (sorted.length == 0) return;
+        var rowsPerSecond = new Samples();
+        for (int round = 0; round <= rounds; round++) {
+            int other = round; // a filter that nobody has asked for: nothing is remembered of it
+            double seconds = QueryLoad.seconds(() -> engine.read(BenchNode.COLLECTION, new RowSelection.Where(condition(-1L - other)), false, false));
+            if (round > 0) rowsPerSecond.add(sorted.length / seconds);
+        }
+        figures.put(BenchFigure.FILTER_ROWS_PER_S, rowsPerSecond.median());
+        figures.put(BenchFigure.FILTERED_HALF_MS, millis(rounds, smallest(2)));
+        figures.put(BenchFigure.FILTERED_TENTH_MS, millis(rounds, smallest(10)));
+        figures.put(BenchFigure.FILTERED_HUNDREDTH_MS, millis(rounds, smallest(100)));
+    }
+
+    void throughGraphs(int rounds, Figures figures) {
+        if (sorted.length == 0) return;
+        figures.put(BenchFigure.HNSW_FILTERED_HALF_MS, millis(rounds, smallest(2)));
+        figures.put(BenchFigure.HNSW_FILTERED_HALF_RECALL, recall(smallest(2)));
+        figures.put(BenchFigure.HNSW_FILTERED_TENTH_MS, millis(rounds, smallest(10)));
+        figures.put(BenchFigure.HNSW_FILTERED_TENTH_RECALL, recall(smallest(10)));
+    }
+
+    private Condition smallest(int share) {
+        return condition(sorted[sorted.length / share]);
+    }
+
+    private Condition condition(long most) {
+        return new Condition("\"" + field + "\" <= " + most);
+    }
+
+    private double millis(int rounds, Condition where) {
+        var millis = new Samples();
+        for (int round = -1; round < rounds; round++) {
+            var times = new Samples();
+            load.oneByOne(times, QueryLoad.OPTIONS.where(where));
+            if (round >= 0) millis.addAll(times);
+        }
+        return millis.median();
+    }
+
+    private double recall(Condition where) {
+        Query.Options exact = new Query.Options(QueryLoad.K, false, 0, OptionalDouble.of(INFINITE)).where(where);
+        long found = 0;
+        for (int q = 0; q < QueryLoad.QUERIES; q++) {
+            Hits right = engine.search(BenchNode.COLLECTION, new Query(load.query(q), exact));
+            Hits near = engine.search(BenchNode.COLLECTION, new Query(load.query(q), QueryLoad.OPTIONS.where(where)));
+            found += near.ids().toList().stream().filter(right.ids().toList()::contains).count();
+        }
+        return (double) found / QueryLoad.QUERIES / QueryLoad.K;
+    }
+}
