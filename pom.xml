@@ -27,6 +27,7 @@
     <module>lynse-testkit</module>
     <module>lynse-proto</module>
     <module>lynse-metadata</module>
+    <module>lynse-storage</module>
     <module>lynse-engine</module>
     <module>lynse-http</module>
     <module>lynse-shard-service</module>
@@ -79,6 +80,7 @@
     <dependencies>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId><version>${project.version}</version></dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-engine</artifactId>
-  <description>Embedded storage and search: log, collections, Lucene</description>
+  <description>Vector collections as a dataset: memtable, indexes, filters, search</description>
   <properties>
     <!--
       Two of Lucene's assertions, which a running node does not have, contradict what tests do on purpose: that forcing a directory
@@ -20,6 +20,7 @@
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
     <!-- Reads segments written by earlier releases after Lucene changes its default codec. -->
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-backward-codecs</artifactId><scope>runtime</scope></dependency>

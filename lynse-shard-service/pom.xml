@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-engine</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>

@@ -4,5 +4,5 @@
   </appender>
   <root level="WARN"><appender-ref ref="STDOUT"/></root>
   <!-- The power is cut thousands of times on purpose; tests look at what callers are told. -->
-  <logger name="io.lynse.engine.log.LogThread" level="OFF"/>
+  <logger name="io.lynse.storage.log.LogThread" level="OFF"/>
 </configuration>

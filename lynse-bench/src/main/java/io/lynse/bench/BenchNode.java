@@ -1,13 +1,13 @@
 package io.lynse.bench;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.Applied;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Epoch;
 import io.lynse.shard.entry.Entry;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;

@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.model.Lsn;
+import io.lynse.storage.entry.WriteId;
 
 /** Told of every entry that is applied, in LSN order, by the thread that applies. It must be quick. */
 public interface AppliedListener {

@@ -1,13 +1,6 @@
 package io.lynse.engine;
 
-import io.lynse.engine.Applied.CollectionChanged;
-import io.lynse.engine.Applied.DatabaseChanged;
-import io.lynse.engine.Applied.KeyClaimed;
-import io.lynse.engine.Applied.Refused;
-import io.lynse.engine.Applied.Result;
-import io.lynse.engine.Applied.RowsCompacted;
-import io.lynse.engine.Applied.RowsMarked;
-import io.lynse.engine.Applied.RowsWritten;
+import io.lynse.engine.apply.Entry;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.CollectionUnavailableException;
 import io.lynse.error.LynseError;
@@ -19,6 +12,15 @@ import io.lynse.model.Ids;
 import io.lynse.model.IndexMode;
 import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.Applied.CollectionChanged;
+import io.lynse.storage.entry.Applied.DatabaseChanged;
+import io.lynse.storage.entry.Applied.KeyClaimed;
+import io.lynse.storage.entry.Applied.Refused;
+import io.lynse.storage.entry.Applied.Result;
+import io.lynse.storage.entry.Applied.RowsCompacted;
+import io.lynse.storage.entry.Applied.RowsMarked;
+import io.lynse.storage.entry.Applied.RowsWritten;
 
 /**
  * Applies committed entries, in LSN order, on one thread. Deterministic: the result depends on the entries before alone, so

@@ -1,11 +1,15 @@
 package io.lynse.engine;
 
+import io.lynse.engine.apply.Entry;
 import io.lynse.engine.collection.CollectionUnavailableException;
-import io.lynse.engine.log.DurabilityListener;
-import io.lynse.engine.log.LogFailedException;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Lsn;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.WriteId;
+import io.lynse.storage.log.DurabilityListener;
+import io.lynse.storage.log.LogFailedException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;

@@ -1,13 +1,14 @@
 package io.lynse.engine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lynse.engine.directory.AtomicFile;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.IndexMode;
 import io.lynse.model.IndexParameters;
 import io.lynse.model.Lsn;
+import io.lynse.storage.directory.AtomicFile;
+import io.lynse.storage.directory.EngineOpenException;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CatalogCollection;

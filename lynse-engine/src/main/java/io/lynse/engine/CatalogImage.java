@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.engine.catalog.Catalog;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;

@@ -1,14 +1,15 @@
 package io.lynse.engine;
 
+import io.lynse.engine.apply.Entry;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.directory.DataDirectory;
-import io.lynse.engine.log.LogFailedException;
-import io.lynse.engine.log.RetentionLimits;
-import io.lynse.engine.log.WriteAheadLog;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.log.LogFailedException;
+import io.lynse.storage.log.RetentionLimits;
+import io.lynse.storage.log.WriteAheadLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *   <li>the catalog is taken at one LSN, at least that of every such collection, and written;
  *   <li>folders of dropped collections are deleted: no file speaks of them any more;
  *   <li>the collections' commits are finished, so none ever is ahead of the catalog;
- *   <li>the log lets go of what every collection and the catalog have, and nobody else needs ({@link io.lynse.engine.log.Retention}).
+ *   <li>the log lets go of what every collection and the catalog have, and nobody else needs ({@link io.lynse.storage.log.Retention}).
  * </ol>
  * Runs when enough was applied, when time has passed, when asked, and (without commits) soon after a drop, for the space. One that
  * was asked for by a person is also pinned, between the commits and the log ({@link PinnedCheckpoint}); so is one that another node copies

@@ -1,7 +1,8 @@
 package io.lynse.engine;
 
-import io.lynse.engine.directory.AtomicFile;
 import io.lynse.model.Lsn;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.directory.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

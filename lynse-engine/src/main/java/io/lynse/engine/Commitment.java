@@ -1,7 +1,8 @@
 package io.lynse.engine;
 
-import io.lynse.engine.directory.DataDirectory;
 import io.lynse.model.Lsn;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.directory.DataDirectory;
-import io.lynse.engine.log.LogSettings;
-import io.lynse.engine.log.WriteAheadLog;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.log.LogSettings;
+import io.lynse.storage.log.WriteAheadLog;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

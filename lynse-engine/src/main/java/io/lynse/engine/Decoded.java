@@ -1,5 +1,8 @@
 package io.lynse.engine;
 
+import io.lynse.engine.apply.Entry;
+import io.lynse.storage.entry.WriteId;
+
 /**
  * An entry with what identifies the request that it came from.
  *

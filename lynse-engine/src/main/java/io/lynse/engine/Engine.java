@@ -1,16 +1,14 @@
 package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
+import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.directory.DataDirectory;
 import io.lynse.engine.index.hnsw.GraphTally;
 import io.lynse.engine.index.hnsw.IndexFigures;
 import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.log.LogSettings;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.engine.search.SegmentCopies;
-import io.lynse.engine.space.DiskSpace;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
@@ -26,6 +24,14 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.GivenUp;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.WriteId;
+import io.lynse.storage.log.LogSettings;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -292,7 +298,7 @@ public final class Engine implements AutoCloseable {
 
     /**
      * Takes a checkpoint that another node copies while this one goes on. It is kept until it is closed, lapses by its age
-     * ({@link io.lynse.engine.log.RetentionLimits#pinAgeMax}) or for want of space, or this engine is closed. Blocks, for as long as
+     * ({@link io.lynse.storage.log.RetentionLimits#pinAgeMax}) or for want of space, or this engine is closed. Blocks, for as long as
      * it takes to write what is not in files yet.
      *
      * @param taker whose copy it will be, for people

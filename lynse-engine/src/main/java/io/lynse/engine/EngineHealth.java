@@ -1,12 +1,12 @@
 package io.lynse.engine;
 
-import io.lynse.engine.log.Kept;
-import io.lynse.engine.space.DiskGuard;
-import io.lynse.engine.space.DiskLevel;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.storage.disk.DiskGuard;
+import io.lynse.storage.disk.DiskLevel;
+import io.lynse.storage.log.Kept;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

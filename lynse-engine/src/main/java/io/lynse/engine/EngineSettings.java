@@ -1,11 +1,11 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.FoldLimits;
-import io.lynse.engine.log.RetentionLimits;
 import io.lynse.engine.search.CopySettings;
-import io.lynse.engine.space.DiskSpace;
-import io.lynse.engine.space.Watermarks;
 import io.lynse.memory.Machine;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
+import io.lynse.storage.log.RetentionLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.CommitPin;
-import io.lynse.engine.copy.CheckpointFile;
-import io.lynse.engine.copy.CheckpointList;
-import io.lynse.engine.directory.DataDirectory;
-import io.lynse.engine.log.LogPart;
-import io.lynse.engine.log.WriteAheadLog;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
+import io.lynse.storage.dataset.CheckpointFile;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.log.LogPart;
+import io.lynse.storage.log.WriteAheadLog;
+import io.lynse.storage.snapshot.CheckpointList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

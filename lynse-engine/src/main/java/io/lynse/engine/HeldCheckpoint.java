@@ -2,10 +2,10 @@ package io.lynse.engine;
 
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.CommitPin;
-import io.lynse.engine.log.LogPin;
-import io.lynse.engine.log.WriteAheadLog;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
+import io.lynse.storage.log.LogPin;
+import io.lynse.storage.log.WriteAheadLog;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

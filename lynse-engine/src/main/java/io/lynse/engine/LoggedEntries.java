@@ -1,11 +1,12 @@
 package io.lynse.engine;
 
-import io.lynse.engine.log.LogEntry;
-import io.lynse.engine.log.LogReader;
-import io.lynse.engine.log.WriteAheadLog;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Lsn;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.log.LogEntry;
+import io.lynse.storage.log.LogReader;
+import io.lynse.storage.log.WriteAheadLog;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

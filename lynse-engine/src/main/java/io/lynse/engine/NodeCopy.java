@@ -3,6 +3,7 @@ package io.lynse.engine;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.NodeId;
+import io.lynse.storage.directory.GivenUp;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

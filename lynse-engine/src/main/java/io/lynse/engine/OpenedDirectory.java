@@ -1,11 +1,13 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.directory.DataDirectory;
-import io.lynse.engine.directory.DataDirectoryException;
-import io.lynse.engine.log.LogDamagedException;
-import io.lynse.engine.log.LogSettings;
-import io.lynse.engine.space.DiskSpace;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.directory.DataDirectoryException;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.GivenUp;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.log.LogDamagedException;
+import io.lynse.storage.log.LogSettings;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

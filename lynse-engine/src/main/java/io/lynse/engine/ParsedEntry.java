@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.engine.apply.Entry;
 import java.nio.ByteBuffer;
 
 /**

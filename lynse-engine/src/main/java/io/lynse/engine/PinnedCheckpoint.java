@@ -1,7 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.CommitPin;
-import io.lynse.engine.log.WriteAheadLog;
+import io.lynse.storage.log.WriteAheadLog;
 import org.jspecify.annotations.Nullable;
 
 /**

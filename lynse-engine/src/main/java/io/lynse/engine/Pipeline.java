@@ -1,13 +1,17 @@
 package io.lynse.engine;
 
-import io.lynse.engine.log.LogFailedException;
-import io.lynse.engine.log.WriteAheadLog;
-import io.lynse.engine.space.DiskGuard;
+import io.lynse.engine.apply.Entry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.disk.DiskGuard;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.WriteId;
+import io.lynse.storage.log.LogFailedException;
+import io.lynse.storage.log.WriteAheadLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;

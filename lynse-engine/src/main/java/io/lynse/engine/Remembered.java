@@ -1,9 +1,12 @@
 package io.lynse.engine;
 
+import io.lynse.engine.apply.Entry;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.WriteId;
 import org.jspecify.annotations.Nullable;
 
 /**

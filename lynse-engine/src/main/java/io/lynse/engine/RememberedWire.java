@@ -3,6 +3,7 @@ package io.lynse.engine;
 import io.lynse.engine.Remembered.Outcome;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
+import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.IdRange;

@@ -1,8 +1,9 @@
 package io.lynse.engine;
 
 import io.lynse.engine.collection.CollectionUnavailableException;
-import io.lynse.engine.log.WriteAheadLog;
 import io.lynse.model.Lsn;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.log.WriteAheadLog;
 import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;

@@ -1,16 +1,19 @@
 package io.lynse.engine;
 
-import io.lynse.engine.log.DurabilityListener;
-import io.lynse.engine.log.EntryAppender;
-import io.lynse.engine.log.EpochEnd;
-import io.lynse.engine.log.LogPin;
-import io.lynse.engine.log.LogReader;
-import io.lynse.engine.log.WriteAheadLog;
+import io.lynse.engine.apply.Entry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.log.DurabilityListener;
+import io.lynse.storage.log.EntryAppender;
+import io.lynse.storage.log.EpochEnd;
+import io.lynse.storage.log.LogPin;
+import io.lynse.storage.log.LogReader;
+import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.wire.v1.EntryType;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -68,7 +71,7 @@ public final class ReplicatedLog {
 
     /**
      * An entry turned out to be unreadable.
-     * @return whether that concerns followers alone, see {@link io.lynse.engine.log.Retention#passOver}
+     * @return whether that concerns followers alone, see {@link io.lynse.storage.log.Retention#passOver}
      */
     public boolean passOver(Lsn damaged) {
         return wal.retention().passOver(damaged);
@@ -144,7 +147,7 @@ public final class ReplicatedLog {
      * @param lsn the one behind {@link #lastLsn}
      * @return completes when it is applied, on the thread that applies; fails with OutcomeUnknown when it was truncated or the disk failed
      * @throws IllegalStateException if the LSN is another
-     * @throws io.lynse.engine.log.LogFailedException if the log takes nothing any more
+     * @throws io.lynse.storage.log.LogFailedException if the log takes nothing any more
      */
     public CompletableFuture<Applied> append(Lsn lsn, Epoch epoch, Admitted entry) {
         return pipeline.append(lsn, epoch, entry);
@@ -225,7 +228,7 @@ public final class ReplicatedLog {
     }
 
     /**
-     * From now on the log is kept for this follower, as far as the {@link io.lynse.engine.log.RetentionLimits} allow. A start forgets all
+     * From now on the log is kept for this follower, as far as the {@link io.lynse.storage.log.RetentionLimits} allow. A start forgets all
      * followers: they are to be registered right behind it, before the first checkpoint trims. Registering twice changes nothing.
      */
     public void register(NodeId member) {
@@ -247,8 +250,8 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Keeps the log from an entry on while a follower is filled from files; see {@link io.lynse.engine.log.Retention#pin}.
-     * @throws io.lynse.engine.log.LogTrimmedException if the entry is gone
+     * Keeps the log from an entry on while a follower is filled from files; see {@link io.lynse.storage.log.Retention#pin}.
+     * @throws io.lynse.storage.log.LogTrimmedException if the entry is gone
      */
     public LogPin pin(Lsn from, String owner, String reason, Runnable lapse) {
         return wal.retention().pin(from, owner, reason, lapse);

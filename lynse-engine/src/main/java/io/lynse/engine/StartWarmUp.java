@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
+import io.lynse.engine.apply.Entry;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.FoldLimits;
 import io.lynse.engine.collection.FoldObserver;

@@ -1,7 +1,7 @@
 package io.lynse.engine;
 
-import io.lynse.engine.sum.RowSum;
 import io.lynse.model.CollectionId;
+import io.lynse.storage.dataset.RowSum;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.model.Lsn;
+import io.lynse.storage.entry.Applied;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -2,6 +2,8 @@ package io.lynse.engine;
 
 import io.lynse.error.LynseException;
 import io.lynse.model.Lsn;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.WriteId;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,14 @@
 package io.lynse.engine;
 
+import io.lynse.engine.catalog.Catalog;
+import io.lynse.engine.checksum.RowSums;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.recent.View;
-import io.lynse.engine.sum.RowSum;
-import io.lynse.engine.sum.RowSums;
+import io.lynse.engine.memtable.View;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Lsn;
+import io.lynse.storage.dataset.RowSum;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

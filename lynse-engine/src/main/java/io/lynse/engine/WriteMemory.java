@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.model.Lsn;
+import io.lynse.storage.entry.WriteId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

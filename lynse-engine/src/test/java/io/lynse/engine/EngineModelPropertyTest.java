@@ -25,6 +25,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.log.LogSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -13,6 +12,8 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.v1.CreateCollection;
 import java.io.IOException;
 import java.nio.ByteBuffer;

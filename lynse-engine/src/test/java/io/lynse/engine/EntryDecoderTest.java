@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.lynse.engine.apply.Entry;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;

@@ -2,8 +2,9 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.model.CollectionId;
+import io.lynse.storage.entry.Applied;
+import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.UpdateCollection;
 import java.nio.file.Path;

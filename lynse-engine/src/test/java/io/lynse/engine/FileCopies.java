@@ -2,8 +2,9 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.copy.IncomingFiles.Arrival;
-import io.lynse.engine.copy.IncomingFiles.Missing;
+import io.lynse.storage.snapshot.CopyContents;
+import io.lynse.storage.snapshot.IncomingFiles.Arrival;
+import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 

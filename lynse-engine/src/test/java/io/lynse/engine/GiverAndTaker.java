@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.collection.FoldObserver;
 import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.log.LogSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
+import io.lynse.storage.log.LogSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

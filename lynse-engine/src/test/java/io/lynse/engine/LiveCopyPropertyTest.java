@@ -3,7 +3,6 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.log.LogSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -17,6 +16,9 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;

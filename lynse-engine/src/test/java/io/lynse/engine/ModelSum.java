@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.row.RowHash;
 import io.lynse.engine.row.RowKey;
-import io.lynse.engine.sum.RowSum;
 import io.lynse.model.CollectionId;
+import io.lynse.storage.dataset.RowSum;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.lucene.util.BytesRef;

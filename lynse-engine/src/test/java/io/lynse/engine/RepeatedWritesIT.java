@@ -15,6 +15,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.ClaimKey;
 import io.lynse.wire.v1.Compact;

@@ -3,6 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.Remembered.Refused;
+import io.lynse.engine.apply.Entry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -12,6 +13,8 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.WriteId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

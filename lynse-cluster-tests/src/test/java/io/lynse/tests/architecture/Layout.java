@@ -29,9 +29,10 @@ record Layout(String root) {
             Map.entry("wire", Set.of()),
             Map.entry("memory", Set.of()),
             Map.entry("metadata", Set.of()),
-            Map.entry("engine", Set.of()),
+            Map.entry("storage", Set.of()),
+            Map.entry("engine", Set.of("storage")),
             Map.entry("http", Set.of()),
-            Map.entry("shard", Set.of("metadata", "engine", "http")),
+            Map.entry("shard", Set.of("metadata", "storage", "engine", "http")),
             Map.entry("coordinator", Set.of("metadata", "http")),
             Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
             Map.entry("cli", Set.of()));

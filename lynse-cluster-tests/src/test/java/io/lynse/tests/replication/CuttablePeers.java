@@ -1,7 +1,7 @@
 package io.lynse.tests.replication;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.shard.ship.Peers;
+import io.lynse.shard.replica.Peers;
 import io.lynse.wire.v1.MemberMessage;
 import java.util.Map;
 import java.util.Set;

@@ -8,7 +8,7 @@ import io.lynse.metadata.Durability;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.ShardGroupId;
-import io.lynse.shard.ship.GroupMetadata;
+import io.lynse.shard.replica.GroupMetadata;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.lynse.tests.replication;
 
-import io.lynse.engine.Applied;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.ParsedEntry;
 import io.lynse.metadata.ClusterImage;
@@ -22,6 +21,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;

@@ -1,6 +1,5 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.engine.log.EpochEnd;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
@@ -20,6 +19,7 @@ import io.lynse.shard.replication.ReplicationMessage.Accept;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
+import io.lynse.storage.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

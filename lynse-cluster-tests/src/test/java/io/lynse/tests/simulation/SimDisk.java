@@ -1,6 +1,5 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.engine.log.EpochEnd;
 import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
@@ -9,6 +8,7 @@ import io.lynse.shard.membership.Standing;
 import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.MemberLog;
 import io.lynse.shard.replication.WriteId;
+import io.lynse.storage.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

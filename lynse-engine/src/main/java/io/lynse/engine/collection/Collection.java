@@ -4,8 +4,8 @@ import io.lynse.engine.index.hnsw.GraphTally;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.Indexing;
-import io.lynse.engine.recent.SegmentSet;
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.memtable.View;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * One collection of this node. Entries are applied to it by one thread in LSN order; each is applied once, because an entry
  * that it already holds is left out. Reads run beside that, each on one {@link View}, and wait for nothing.
  *
- * <p>What is applied goes into the {@linkplain io.lynse.engine.recent.RecentTable recent rows}, and a view that shows it is published
+ * <p>What is applied goes into the {@linkplain io.lynse.engine.memtable.RecentTable recent rows}, and a view that shows it is published
  * with one write; {@link FoldCycle} brings it to Lucene behind everybody's back.
  *
  * <p>When Lucene or the disk fails, memory and files may disagree. The collection then answers nothing more and says why; its

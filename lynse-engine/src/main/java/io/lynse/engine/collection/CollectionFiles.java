@@ -1,13 +1,13 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.copy.CheckpointFile;
-import io.lynse.engine.directory.AtomicFile;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.GraphTally;
-import io.lynse.engine.recent.SegmentSet;
+import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.model.ElementType;
 import io.lynse.model.Lsn;
+import io.lynse.storage.dataset.CheckpointFile;
+import io.lynse.storage.directory.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

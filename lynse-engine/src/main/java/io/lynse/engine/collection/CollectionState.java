@@ -1,11 +1,10 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.Indexing;
-import io.lynse.engine.recent.Layers;
-import io.lynse.engine.recent.SegmentSet;
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.Layers;
+import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.engine.memtable.View;
 import io.lynse.engine.row.RowCounts;
-import io.lynse.engine.space.DiskFull;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.BatchRules;
@@ -14,6 +13,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
+import io.lynse.storage.disk.DiskFull;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,6 +1,6 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.View;
 import io.lynse.model.Lsn;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,6 +1,6 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.copy.CheckpointFile;
+import io.lynse.storage.dataset.CheckpointFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.IdFilter;
-import io.lynse.engine.recent.RecentSnapshot;
-import io.lynse.engine.recent.RecentTable;
-import io.lynse.engine.recent.SegmentSet;
+import io.lynse.engine.memtable.IdFilter;
+import io.lynse.engine.memtable.RecentSnapshot;
+import io.lynse.engine.memtable.RecentTable;
+import io.lynse.engine.memtable.SegmentSet;
 import java.io.IOException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,8 +1,8 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.LuceneSegment;
-import io.lynse.engine.recent.PartRows;
-import io.lynse.engine.recent.SegmentSet;
+import io.lynse.engine.memtable.LuceneSegment;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.Overlay;
-import io.lynse.engine.recent.RecentSnapshot;
-import io.lynse.engine.recent.RowLookup;
-import io.lynse.engine.recent.SegmentSet;
+import io.lynse.engine.memtable.Overlay;
+import io.lynse.engine.memtable.RecentSnapshot;
+import io.lynse.engine.memtable.RowLookup;
+import io.lynse.engine.memtable.SegmentSet;
 import java.io.IOException;
 import org.apache.lucene.index.CorruptIndexException;
 

@@ -1,14 +1,14 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.ChunkPool;
-import io.lynse.engine.recent.IdFilter;
-import io.lynse.engine.recent.Layer;
-import io.lynse.engine.recent.Layers;
-import io.lynse.engine.recent.Overlay;
-import io.lynse.engine.recent.RecentSnapshot;
-import io.lynse.engine.recent.RecentTable;
-import io.lynse.engine.recent.RowLookup;
-import io.lynse.engine.recent.SegmentSet;
+import io.lynse.engine.memtable.ChunkPool;
+import io.lynse.engine.memtable.IdFilter;
+import io.lynse.engine.memtable.Layer;
+import io.lynse.engine.memtable.Layers;
+import io.lynse.engine.memtable.Overlay;
+import io.lynse.engine.memtable.RecentSnapshot;
+import io.lynse.engine.memtable.RecentTable;
+import io.lynse.engine.memtable.RowLookup;
+import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseError;

@@ -1,8 +1,8 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.Fold;
-import io.lynse.engine.recent.Layer;
-import io.lynse.engine.recent.SegmentSet;
+import io.lynse.engine.memtable.Fold;
+import io.lynse.engine.memtable.Layer;
+import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;

@@ -1,6 +1,6 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.View;
 import java.io.IOException;
 
 /** Whether the checksums of the files were looked at from which a collection was opened, and the looking, which takes long. */

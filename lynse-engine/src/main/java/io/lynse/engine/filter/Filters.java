@@ -1,10 +1,10 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.recent.Part;
-import io.lynse.engine.recent.PartRows;
-import io.lynse.engine.recent.RecentView;
-import io.lynse.engine.recent.SegmentView;
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.Part;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.RecentView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.View;
 import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;

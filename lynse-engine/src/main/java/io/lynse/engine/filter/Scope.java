@@ -1,6 +1,6 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.View;
 import java.util.List;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;

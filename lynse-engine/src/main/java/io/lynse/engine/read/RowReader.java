@@ -1,10 +1,10 @@
 package io.lynse.engine.read;
 
 import io.lynse.engine.filter.Scope;
-import io.lynse.engine.recent.Part;
-import io.lynse.engine.recent.PartRows;
-import io.lynse.engine.recent.RowFinder;
-import io.lynse.engine.recent.View;
+import io.lynse.engine.memtable.Part;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.RowFinder;
+import io.lynse.engine.memtable.View;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;

@@ -1,8 +1,8 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.index.kernels.TieOrder;
-import io.lynse.engine.recent.PartRows;
-import io.lynse.engine.recent.SegmentView;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.SegmentView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.lucene.util.BytesRef;

@@ -2,12 +2,12 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.Applied;
 import io.lynse.engine.Engine;
 import io.lynse.engine.TestEngine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Query;
+import io.lynse.storage.entry.Applied;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -133,7 +133,7 @@ final class Driver {
     private static void quietly(Runnable task) {
         try {
             task.run();
-        } catch (LynseException | java.io.UncheckedIOException | io.lynse.engine.log.LogFailedException expected) {
+        } catch (LynseException | java.io.UncheckedIOException | io.lynse.storage.log.LogFailedException expected) {
             Thread.yield();
         }
     }

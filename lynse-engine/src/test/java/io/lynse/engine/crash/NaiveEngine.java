@@ -1,6 +1,5 @@
 package io.lynse.engine.crash;
 
-import io.lynse.engine.Applied;
 import io.lynse.engine.NaiveCollection;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -8,6 +7,7 @@ import io.lynse.model.OrderStamp;
 import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.Fields;
+import io.lynse.storage.entry.Applied;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

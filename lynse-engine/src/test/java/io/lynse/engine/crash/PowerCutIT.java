@@ -3,19 +3,18 @@ package io.lynse.engine.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.lynse.testkit.disk.UnforcedDisk;
-
 import io.lynse.engine.Engine;
-import io.lynse.engine.EngineOpenException;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.collection.FoldObserver;
-import io.lynse.testkit.disk.Change;
-import io.lynse.testkit.disk.WatchedFiles;
-import io.lynse.engine.log.LogSettings;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.log.LogSettings;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.UnforcedDisk;
+import io.lynse.testkit.disk.WatchedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

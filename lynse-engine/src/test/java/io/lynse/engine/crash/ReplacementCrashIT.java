@@ -2,25 +2,24 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.testkit.disk.UnforcedDisk;
-
 import io.lynse.engine.Engine;
-import io.lynse.engine.EngineOpenException;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.FileCopies;
 import io.lynse.engine.GivenCheckpoint;
-import io.lynse.engine.GivenUp;
 import io.lynse.engine.IncomingCopy;
 import io.lynse.engine.LiveCopy;
 import io.lynse.engine.TestEngine;
-import io.lynse.testkit.disk.Change;
-import io.lynse.testkit.disk.DiskWatcher;
-import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CopyState;
 import io.lynse.model.Ids;
 import io.lynse.model.RowSelection;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.GivenUp;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.DiskWatcher;
+import io.lynse.testkit.disk.UnforcedDisk;
+import io.lynse.testkit.disk.WatchedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.lynse.shard.app;
 
-import io.lynse.shard.ship.MemberDriver;
+import io.lynse.shard.replica.MemberDriver;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

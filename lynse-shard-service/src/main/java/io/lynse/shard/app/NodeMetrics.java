@@ -1,15 +1,15 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
-import io.lynse.engine.log.Claim;
-import io.lynse.engine.space.DiskLevel;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionStats;
 import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.Role;
-import io.lynse.shard.recovery.CatchUp;
+import io.lynse.shard.snapshot.CatchUp;
+import io.lynse.storage.disk.DiskLevel;
+import io.lynse.storage.log.Claim;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

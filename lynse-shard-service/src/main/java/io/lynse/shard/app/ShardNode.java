@@ -1,8 +1,6 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
-import io.lynse.engine.directory.DataDirectory;
-import io.lynse.engine.directory.DataDirectoryException;
 import io.lynse.http.Databases;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
@@ -21,9 +19,11 @@ import io.lynse.shard.grpc.PeerCalls;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
-import io.lynse.shard.recovery.CatchUp;
-import io.lynse.shard.ship.MemberDriver;
-import io.lynse.shard.ship.Refill;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.replica.Refill;
+import io.lynse.shard.snapshot.CatchUp;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.directory.DataDirectoryException;
 import io.lynse.wire.GrpcWeb;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

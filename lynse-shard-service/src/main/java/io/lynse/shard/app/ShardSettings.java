@@ -1,11 +1,11 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.log.RetentionLimits;
-import io.lynse.engine.space.Watermarks;
-import io.lynse.shard.recovery.CatchUpSettings;
+import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
-import io.lynse.shard.ship.MemberDriver;
+import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.storage.disk.Watermarks;
+import io.lynse.storage.log.RetentionLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.lynse.shard.app;
 
-import io.lynse.engine.EngineOpenException;
+import io.lynse.storage.directory.EngineOpenException;
 import org.springframework.boot.web.server.PortInUseException;
 
 /** A node that cannot start: one line that names the port, the file or the flag, and what to do. */

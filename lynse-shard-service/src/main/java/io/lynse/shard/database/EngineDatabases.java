@@ -1,8 +1,7 @@
 package io.lynse.shard.database;
 
-import io.lynse.engine.Applied.CollectionChanged;
-import io.lynse.engine.Catalog;
 import io.lynse.engine.Engine;
+import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -28,6 +27,7 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.shard.entry.IndexWait;
 import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.Applied.CollectionChanged;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;

@@ -1,8 +1,6 @@
 package io.lynse.shard.database;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.Applied;
-import io.lynse.engine.Applied.Result;
 import io.lynse.engine.Engine;
 import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseException;
@@ -12,6 +10,8 @@ import io.lynse.model.Reading;
 import io.lynse.shard.entry.AppliedWait;
 import io.lynse.shard.entry.Entry;
 import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.Applied.Result;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
 

@@ -1,8 +1,6 @@
 package io.lynse.shard.database;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.Applied.RowsCompacted;
-import io.lynse.engine.Applied.RowsWritten;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -19,6 +17,8 @@ import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
+import io.lynse.storage.entry.Applied.RowsCompacted;
+import io.lynse.storage.entry.Applied.RowsWritten;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.Compact;

@@ -1,23 +1,23 @@
 package io.lynse.shard.entry;
 
-import io.lynse.engine.Entry.ClaimKey;
-import io.lynse.engine.Entry.Compact;
-import io.lynse.engine.Entry.CreateCollection;
-import io.lynse.engine.Entry.CreateDatabase;
-import io.lynse.engine.Entry.DropCollection;
-import io.lynse.engine.Entry.DropDatabase;
-import io.lynse.engine.Entry.Malformed;
-import io.lynse.engine.Entry.MarkRows;
-import io.lynse.engine.Entry.SumRows;
-import io.lynse.engine.Entry.UpdateCollection;
-import io.lynse.engine.Entry.WriteRows;
 import io.lynse.engine.ParsedEntry;
-import io.lynse.engine.WriteId;
+import io.lynse.engine.apply.Entry.ClaimKey;
+import io.lynse.engine.apply.Entry.Compact;
+import io.lynse.engine.apply.Entry.CreateCollection;
+import io.lynse.engine.apply.Entry.CreateDatabase;
+import io.lynse.engine.apply.Entry.DropCollection;
+import io.lynse.engine.apply.Entry.DropDatabase;
+import io.lynse.engine.apply.Entry.Malformed;
+import io.lynse.engine.apply.Entry.MarkRows;
+import io.lynse.engine.apply.Entry.SumRows;
+import io.lynse.engine.apply.Entry.UpdateCollection;
+import io.lynse.engine.apply.Entry.WriteRows;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Names;
 import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
+import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.v1.EntryType;
 
 /**

@@ -1,10 +1,10 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.engine.Applied;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionStats;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CollectionState;

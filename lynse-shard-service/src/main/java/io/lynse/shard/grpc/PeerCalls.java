@@ -7,7 +7,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.NodeId;
-import io.lynse.shard.ship.Peers;
+import io.lynse.shard.replica.Peers;
 import io.lynse.wire.v1.Heard;
 import io.lynse.wire.v1.MemberMessage;
 import io.lynse.wire.v1.ReplicationGrpc;

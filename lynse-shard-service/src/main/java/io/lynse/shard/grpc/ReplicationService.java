@@ -7,7 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
-import io.lynse.shard.ship.MemberDriver;
+import io.lynse.shard.replica.MemberDriver;
 import io.lynse.wire.v1.Heard;
 import io.lynse.wire.v1.MemberMessage;
 import io.lynse.wire.v1.ReplicationGrpc;

@@ -1,10 +1,9 @@
 package io.lynse.shard.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.lynse.engine.Applied;
-import io.lynse.engine.Catalog;
 import io.lynse.engine.Engine;
 import io.lynse.engine.ParsedEntry;
+import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -28,11 +27,12 @@ import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.Situation;
 import io.lynse.shard.membership.ViewWire;
-import io.lynse.shard.recovery.CatchUpProgress;
+import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
-import io.lynse.shard.ship.MemberDriver;
+import io.lynse.shard.snapshot.CatchUpProgress;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;

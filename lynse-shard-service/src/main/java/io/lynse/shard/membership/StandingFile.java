@@ -1,9 +1,9 @@
 package io.lynse.shard.membership;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lynse.engine.directory.AtomicFile;
 import io.lynse.model.Epoch;
 import io.lynse.shard.membership.Standing.Place;
+import io.lynse.storage.directory.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,8 +1,8 @@
 package io.lynse.shard.replication;
 
-import io.lynse.engine.log.EpochEnd;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
+import io.lynse.storage.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -14,7 +14,7 @@ import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.ship.MemberDriver;
+import io.lynse.shard.replica.MemberDriver;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ProbeRequest;

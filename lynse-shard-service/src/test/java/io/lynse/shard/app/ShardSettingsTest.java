@@ -3,9 +3,9 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.engine.log.RetentionLimits;
-import io.lynse.shard.recovery.CatchUpSettings;
-import io.lynse.shard.ship.MemberDriver;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.storage.log.RetentionLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.engine.log.EpochEnd;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
+import io.lynse.storage.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

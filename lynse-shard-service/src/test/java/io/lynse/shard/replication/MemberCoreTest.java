@@ -2,7 +2,6 @@ package io.lynse.shard.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.log.EpochEnd;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
@@ -24,6 +23,7 @@ import io.lynse.shard.replication.ReplicationMessage.Gap;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.shard.replication.ReplicationMessage.StillPrimary;
+import io.lynse.storage.log.EpochEnd;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

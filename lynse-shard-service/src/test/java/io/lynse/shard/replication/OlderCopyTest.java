@@ -2,7 +2,6 @@ package io.lynse.shard.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.log.EpochEnd;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
@@ -22,6 +21,7 @@ import io.lynse.shard.replication.ReplicationMessage.Damaged;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.shard.replication.ReplicationMessage.TakeFiles;
+import io.lynse.storage.log.EpochEnd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.shard.replica;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.lynse.shard.ship;
-
-import org.jspecify.annotations.NullMarked;

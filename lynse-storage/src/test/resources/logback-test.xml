@@ -1,0 +1,8 @@
+<configuration>
+  <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder><pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{0} %msg %kvp%n</pattern></encoder>
+  </appender>
+  <root level="WARN"><appender-ref ref="STDOUT"/></root>
+  <!-- The power is cut thousands of times on purpose; tests look at what callers are told. -->
+  <logger name="io.lynse.storage.log.LogThread" level="OFF"/>
+</configuration>
