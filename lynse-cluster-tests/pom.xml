@@ -18,6 +18,7 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <!-- What the Helm chart renders is read as Kubernetes' own types. -->

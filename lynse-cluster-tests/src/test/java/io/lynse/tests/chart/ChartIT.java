@@ -10,7 +10,7 @@ import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.model.GrpcPort;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

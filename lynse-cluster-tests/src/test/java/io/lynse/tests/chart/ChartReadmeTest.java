@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

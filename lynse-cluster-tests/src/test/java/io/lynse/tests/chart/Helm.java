@@ -2,7 +2,7 @@ package io.lynse.tests.chart;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

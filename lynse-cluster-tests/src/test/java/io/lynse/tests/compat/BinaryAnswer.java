@@ -1,6 +1,6 @@
 package io.lynse.tests.compat;
 
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.lynse.tests.compat;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -63,7 +63,7 @@ record Exchange(
                 Base64.getDecoder().decode(json.path("response_base64").asString("")));
     }
 
-    Answer send(Api api, String folder) throws IOException {
+    ApiResponse send(Api api, String folder) throws IOException {
         byte[] sent = body == null ? new byte[0] : replaced(body, FOLDER, folder);
         return api.send(method, path.replace(FOLDER, folder), headers, sent);
     }

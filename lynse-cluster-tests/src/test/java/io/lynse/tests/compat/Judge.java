@@ -1,7 +1,7 @@
 package io.lynse.tests.compat;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +20,7 @@ final class Judge {
     private Judge() {}
 
     /** @return the differences; none: the answer matches */
-    static List<String> differences(Exchange exchange, Answer answer, String folder) {
+    static List<String> differences(Exchange exchange, ApiResponse answer, String folder) {
         if (exchange.originalBug() != null) return statusAmong(exchange, answer);
         if (answer.status() != exchange.status()) return List.of("status: want " + exchange.status() + " got " + shown(answer));
         if (exchange.volatilePaths().contains("")) return List.of();
@@ -30,7 +30,7 @@ final class Judge {
         return answer.status() >= 400 ? List.of() : bytes(exchange, body);
     }
 
-    private static List<String> statusAmong(Exchange exchange, Answer answer) {
+    private static List<String> statusAmong(Exchange exchange, ApiResponse answer) {
         var fine = new TreeSet<>(exchange.oursStatus());
         fine.add(exchange.status());
         return fine.contains(answer.status()) ? List.of() : List.of("status: want one of " + fine + " got " + shown(answer));
@@ -68,7 +68,7 @@ final class Judge {
         }
     }
 
-    private static String shown(Answer answer) {
+    private static String shown(ApiResponse answer) {
         String text = answer.toString();
         return text.substring(0, Math.min(200, text.length()));
     }

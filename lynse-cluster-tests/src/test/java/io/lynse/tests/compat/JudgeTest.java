@@ -2,8 +2,8 @@ package io.lynse.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -112,7 +112,7 @@ class JudgeTest {
         return Judge.differences(Exchange.parse(line), answer(status, body.getBytes(StandardCharsets.UTF_8)), FOLDER);
     }
 
-    static Answer answer(int status, byte[] body) {
-        return new Answer(status, HttpHeaders.of(Map.of(), (_, _) -> true), body);
+    static ApiResponse answer(int status, byte[] body) {
+        return new ApiResponse(status, HttpHeaders.of(Map.of(), (_, _) -> true), body);
     }
 }

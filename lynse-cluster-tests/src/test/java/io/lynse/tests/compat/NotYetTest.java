@@ -3,7 +3,7 @@ package io.lynse.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.lynse.tests.Answer;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.compat.NotYet.Reason.After;
 import io.lynse.tests.compat.NotYet.Reason.Feature;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class NotYetTest {
 
-    private static final Answer FINE = answer(200, "{}");
-    private static final Answer NO_FILTERS = answer(400, "{\"error\":\"not supported yet: where filters\",\"code\":\"invalid_argument\"}");
+    private static final ApiResponse FINE = answer(200, "{}");
+    private static final ApiResponse NO_FILTERS = answer(400, "{\"error\":\"not supported yet: where filters\",\"code\":\"invalid_argument\"}");
     private static final List<String> NONE = List.of();
     private static final List<String> SOME = List.of("/a: want 1 got 2");
 
@@ -54,7 +54,7 @@ class NotYetTest {
         assertThat(Replay.problem(NO_FILTERS, SOME, new After(3))).isNotNull();
     }
 
-    private static Answer answer(int status, String body) {
+    private static ApiResponse answer(int status, String body) {
         return JudgeTest.answer(status, body.getBytes(StandardCharsets.UTF_8));
     }
 }

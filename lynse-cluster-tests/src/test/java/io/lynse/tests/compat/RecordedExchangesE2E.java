@@ -2,10 +2,10 @@ package io.lynse.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.Api;
-import io.lynse.tests.processes.FreePorts;
-import io.lynse.tests.processes.Node;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.StandingServers;
 import io.lynse.tests.processes.StandingServers.StandingCluster;
 import io.lynse.tests.processes.StandingServers.StandingNode;

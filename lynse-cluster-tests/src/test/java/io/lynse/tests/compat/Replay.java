@@ -1,7 +1,7 @@
 package io.lynse.tests.compat;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ final class Replay {
 
     private @Nullable String problem(Exchange exchange, NotYet.@Nullable Reason reason) {
         try {
-            Answer answer = exchange.send(api, folder);
+            ApiResponse answer = exchange.send(api, folder);
             for (int again = 0; answer.undecided() && again < 20; again++) answer = exchange.send(api, folder);
             List<String> differences = Judge.differences(exchange, answer, folder);
             return problem(answer, ours.unexplained(exchange.number(), differences), reason);
@@ -61,7 +61,7 @@ final class Replay {
      * A refusal as "not supported yet" never counts as a match, even where the original refuses too: it must stand on the
      * list, so that the list tells all that is missing.
      */
-    static @Nullable String problem(Answer answer, List<String> differences, NotYet.@Nullable Reason reason) {
+    static @Nullable String problem(ApiResponse answer, List<String> differences, NotYet.@Nullable Reason reason) {
         boolean refused = answer.status() == 400 && answer.error().contains(NOT_YET);
         return switch (reason) {
             case null -> refused ? "not on the list of what is missing, but " + answer : differences.isEmpty() ? null : String.join("; ", differences);

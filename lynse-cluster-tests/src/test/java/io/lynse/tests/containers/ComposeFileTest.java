@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Volume;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.lynse.tests.costs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ class CostsRun {
 
     static {
         PARTS.put("ingest", new IngestCost());
-        PARTS.put("catch-up", new CatchUp());
+        PARTS.put("catch-up", new CatchUpCost());
         PARTS.put("pressure", new Pressure());
     }
 
@@ -31,27 +31,27 @@ class CostsRun {
         List<String> chosen = List.of(System.getProperty("lynse.parts", String.join(",", PARTS.keySet())).split(","));
         assertThat(PARTS.keySet()).as("-Dlynse.parts").containsAll(chosen);
         Path folder = Repository.freshFolder("costs");
-        var figures = new ArrayList<Figure>();
+        var figures = new ArrayList<Measurement>();
         for (var part : PARTS.entrySet()) {
             if (!chosen.contains(part.getKey())) continue;
             long begun = System.nanoTime();
-            List<Figure> measured = measured(part.getValue(), folder.resolve(part.getKey()));
+            List<Measurement> measured = measured(part.getValue(), folder.resolve(part.getKey()));
             System.out.printf("%n| %s, %.0f s | measured | promised |%n|---|---|---|%n", part.getKey(), (System.nanoTime() - begun) / 1e9);
             measured.forEach(System.out::println);
             figures.addAll(measured);
         }
-        List<Figure> failed = figures.stream().filter(figure -> !figure.passes()).toList();
-        System.out.printf("%n%d passed, %d failed%n", figures.stream().filter(Figure::isJudged).count() - failed.size(), failed.size());
+        List<Measurement> failed = figures.stream().filter(figure -> !figure.passes()).toList();
+        System.out.printf("%n%d passed, %d failed%n", figures.stream().filter(Measurement::isJudged).count() - failed.size(), failed.size());
         assertThat(failed).isEmpty();
     }
 
     /** One that breaks off has failed, and the others are still worth their time. */
-    private static List<Figure> measured(Part part, Path folder) throws InterruptedException {
+    private static List<Measurement> measured(Part part, Path folder) throws InterruptedException {
         try {
             return part.measure(folder);
         } catch (IOException | RuntimeException | AssertionError broken) {
             broken.printStackTrace(System.out);
-            return List.of(Figure.atMost(0, "broken off: " + broken.getMessage(), 1, ""));
+            return List.of(Measurement.atMost(0, "broken off: " + broken.getMessage(), 1, ""));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.tests.costs;
 
-import io.lynse.tests.processes.Node;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class IngestCost implements Part {
     }
 
     @Override
-    public List<Figure> measure(Path folder) throws IOException, InterruptedException {
+    public List<Measurement> measure(Path folder) throws IOException, InterruptedException {
         var alone = new ArrayList<Round>();
         var replicated = new ArrayList<Round>();
         try (var one = new ServerCluster(folder.resolve("alone"), 1, 1, Map.of()); var two = new ServerCluster(folder.resolve("replicated"), 1, 2, Map.of())) {
@@ -55,22 +55,22 @@ final class IngestCost implements Part {
             double rate = median(alone, Round::rowsPerSecond);
             double cpu = median(alone, Round::shardsCpu);
             return List.of(
-                    Figure.told("rows per second, primary alone", rate, ""),
-                    Figure.told("rows per second, primary and replica", median(replicated, Round::rowsPerSecond), ""),
-                    Figure.atLeast(45, "their ratio", 100 * median(replicated, Round::rowsPerSecond) / rate, "%"),
-                    Figure.told("CPU per row, primary alone", cpu, "us"),
-                    Figure.told("CPU per row, primary and replica", median(replicated, Round::shardsCpu), "us"),
-                    Figure.atMost(2.0, "their ratio", median(replicated, Round::shardsCpu) / cpu, ""),
-                    Figure.told("CPU per row, that primary", median(replicated, Round::primaryCpu), "us"),
-                    Figure.told("CPU per row, its replica", median(replicated, Round::replicaCpu), "us"),
-                    Figure.told("the ratio with the coordinators counted", median(replicated, Round::clusterCpu) / median(alone, Round::clusterCpu), ""),
-                    Figure.atMost(10, "one row acknowledged by both, idle, p50", millis[millis.length / 2], "ms"),
-                    Figure.atMost(40, "one row acknowledged by both, idle, p99", millis[millis.length * 99 / 100], "ms"));
+                    Measurement.told("rows per second, primary alone", rate, ""),
+                    Measurement.told("rows per second, primary and replica", median(replicated, Round::rowsPerSecond), ""),
+                    Measurement.atLeast(45, "their ratio", 100 * median(replicated, Round::rowsPerSecond) / rate, "%"),
+                    Measurement.told("CPU per row, primary alone", cpu, "us"),
+                    Measurement.told("CPU per row, primary and replica", median(replicated, Round::shardsCpu), "us"),
+                    Measurement.atMost(2.0, "their ratio", median(replicated, Round::shardsCpu) / cpu, ""),
+                    Measurement.told("CPU per row, that primary", median(replicated, Round::primaryCpu), "us"),
+                    Measurement.told("CPU per row, its replica", median(replicated, Round::replicaCpu), "us"),
+                    Measurement.told("the ratio with the coordinators counted", median(replicated, Round::clusterCpu) / median(alone, Round::clusterCpu), ""),
+                    Measurement.atMost(10, "one row acknowledged by both, idle, p50", millis[millis.length / 2], "ms"),
+                    Measurement.atMost(40, "one row acknowledged by both, idle, p99", millis[millis.length * 99 / 100], "ms"));
         }
     }
 
     private static Round ingest(ServerCluster cluster) throws IOException, InterruptedException {
-        Rows rows = Rows.fresh(cluster, "ingest");
+        RowLoader rows = RowLoader.fresh(cluster, "ingest");
         awaitRest(cluster.shards());
         List<Node> shards = cluster.shards();
         DoubleSupplier primary = cpuFromNow(shards.subList(0, 1));
@@ -103,11 +103,11 @@ final class IngestCost implements Part {
 
     /** One after the other over one connection. @return milliseconds, ascending */
     private static double[] singleWrites(ServerCluster cluster) throws IOException {
-        Rows rows = Rows.fresh(cluster, "single");
+        RowLoader rows = RowLoader.fresh(cluster, "single");
         var random = new Random(11);
         var millis = new double[SINGLE_WRITES];
         for (int i = -SINGLE_WRITES; i < SINGLE_WRITES; i++) {
-            Map<String, ?> body = Map.of("ids", List.of(i + SINGLE_WRITES), "vectors", List.of(Rows.vector(random)));
+            Map<String, ?> body = Map.of("ids", List.of(i + SINGLE_WRITES), "vectors", List.of(RowLoader.vector(random)));
             long begun = System.nanoTime();
             rows.post("/add", body).orFail("add");
             if (i >= 0) millis[i] = (System.nanoTime() - begun) / 1e6;

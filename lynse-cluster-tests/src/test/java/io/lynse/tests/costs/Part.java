@@ -9,5 +9,5 @@ import java.util.List;
 interface Part {
 
     /** @param folder where its clusters may lie, each in one below */
-    List<Figure> measure(Path folder) throws IOException, InterruptedException;
+    List<Measurement> measure(Path folder) throws IOException, InterruptedException;
 }

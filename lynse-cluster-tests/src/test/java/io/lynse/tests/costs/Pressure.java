@@ -1,7 +1,7 @@
 package io.lynse.tests.costs;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.processes.Node;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,16 +30,16 @@ final class Pressure implements Part {
     private static final int CLIENTS_OF_A_KIND = 4;
 
     private interface Request {
-        Answer send(Random random) throws IOException;
+        ApiResponse send(Random random) throws IOException;
     }
 
     private final Map<Integer, LongAdder> answers = new ConcurrentHashMap<>(); // by status; 0: none
     private volatile boolean enough;
 
     @Override
-    public List<Figure> measure(Path folder) throws IOException, InterruptedException {
+    public List<Measurement> measure(Path folder) throws IOException, InterruptedException {
         try (var cluster = new ServerCluster(folder, GROUPS, 2, Map.of())) {
-            Rows rows = Rows.fresh(cluster, "pressure");
+            RowLoader rows = RowLoader.fresh(cluster, "pressure");
             rows.fill(0, STORED_ROWS);
             cluster.awaitWhole();
             long epochs = cluster.epochs();
@@ -53,17 +53,17 @@ final class Pressure implements Part {
             cluster.awaitWhole();
             System.out.println("answers by status: " + new TreeMap<>(answers));
             return List.of(
-                    Figure.atMost(0, "promotions in %.1f minutes of full load".formatted(seconds / 60), cluster.epochs() - epochs, ""),
-                    Figure.told("of all processors used by the nodes meanwhile", 100 * cpu / seconds / Runtime.getRuntime().availableProcessors(), "%"),
-                    Figure.told("of its time a shard node stood still for its collector", 100 * collecting / seconds / cluster.shards().size(), "%"));
+                    Measurement.atMost(0, "promotions in %.1f minutes of full load".formatted(seconds / 60), cluster.epochs() - epochs, ""),
+                    Measurement.told("of all processors used by the nodes meanwhile", 100 * cpu / seconds / Runtime.getRuntime().availableProcessors(), "%"),
+                    Measurement.told("of its time a shard node stood still for its collector", 100 * collecting / seconds / cluster.shards().size(), "%"));
         }
     }
 
-    private void load(Rows rows) throws InterruptedException {
+    private void load(RowLoader rows) throws InterruptedException {
         List<Request> kinds = List.of(
-                random -> rows.batch("upsert", (long) random.nextInt(STORED_ROWS / Rows.BATCH) * Rows.BATCH),
+                random -> rows.batch("upsert", (long) random.nextInt(STORED_ROWS / RowLoader.BATCH) * RowLoader.BATCH),
                 random -> rows.post("/upsert", json(random)),
-                random -> rows.post("/search", Map.of("vector", Rows.vector(random), "k", LARGE_ANSWER, "return_fields", true)),
+                random -> rows.post("/search", Map.of("vector", RowLoader.vector(random), "k", LARGE_ANSWER, "return_fields", true)),
                 _ -> rows.post("/head", Map.of("n", LARGE_ANSWER)));
         var clients = new ArrayList<Thread>();
         for (Request kind : kinds) {
@@ -91,7 +91,7 @@ final class Pressure implements Part {
 
     private static Map<String, ?> json(Random random) {
         int first = random.nextInt(STORED_ROWS - JSON_ROWS);
-        return Map.of("ids", IntStream.range(first, first + JSON_ROWS).boxed().toList(), "vectors", Collections.nCopies(JSON_ROWS, Rows.vector(random)));
+        return Map.of("ids", IntStream.range(first, first + JSON_ROWS).boxed().toList(), "vectors", Collections.nCopies(JSON_ROWS, RowLoader.vector(random)));
     }
 
     /** Seconds that all shard nodes together have stood still for their collectors. */

@@ -2,11 +2,11 @@ package io.lynse.tests.costs;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.Api;
-import io.lynse.tests.processes.FreePorts;
-import io.lynse.tests.processes.LynseProcess;
-import io.lynse.tests.processes.Node;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.LynseProcess;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

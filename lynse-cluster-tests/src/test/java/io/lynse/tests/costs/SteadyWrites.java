@@ -19,7 +19,7 @@ final class SteadyWrites implements AutoCloseable {
     private static final int CONNECTIONS = 8; // so many may wait before the pace suffers
     private static final int STORED_ROWS = 1_000;
 
-    private final Rows rows;
+    private final RowLoader rows;
     private final int perSecond;
     private final List<Thread> threads = new ArrayList<>();
     private final ConcurrentSkipListSet<Long> answered = new ConcurrentSkipListSet<>(); // nanoTime
@@ -27,7 +27,7 @@ final class SteadyWrites implements AutoCloseable {
     private volatile boolean enough;
 
     /** Begins. */
-    SteadyWrites(Rows rows, int perSecond) {
+    SteadyWrites(RowLoader rows, int perSecond) {
         this.rows = rows;
         this.perSecond = perSecond;
         IntStream.range(0, CONNECTIONS).forEach(number -> threads.add(Thread.ofPlatform().name("steady-" + number).start(() -> run(number))));
@@ -45,7 +45,7 @@ final class SteadyWrites implements AutoCloseable {
 
     private void write(Random random) {
         try {
-            rows.post("/upsert", Map.of("ids", List.of(random.nextInt(STORED_ROWS)), "vectors", List.of(Rows.vector(random)))).orFail("upsert");
+            rows.post("/upsert", Map.of("ids", List.of(random.nextInt(STORED_ROWS)), "vectors", List.of(RowLoader.vector(random)))).orFail("upsert");
             answered.add(System.nanoTime());
         } catch (IOException | AssertionError failed) {
             failures.add(failed.toString());

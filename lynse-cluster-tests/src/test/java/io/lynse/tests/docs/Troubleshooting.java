@@ -2,7 +2,7 @@ package io.lynse.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.LinkedHashMap;

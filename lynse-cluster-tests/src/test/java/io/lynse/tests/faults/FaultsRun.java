@@ -2,7 +2,7 @@ package io.lynse.tests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class FaultsRun {
 
     private static boolean passes(Machine machine, LiveCluster cluster, long seed, Path folder) throws IOException, InterruptedException {
         long begun = System.nanoTime();
-        Trial.Verdict verdict = new Trial(machine, cluster, seed).run(LENGTH);
+        FaultTrial.Verdict verdict = new FaultTrial(machine, cluster, seed).run(LENGTH);
         System.out.printf("seed %d: %s; %.0f s%n", seed, verdict.summary(), (System.nanoTime() - begun) / 1e9);
         Files.write(folder.resolve("run-" + seed + ".txt"), Stream.of(List.of(verdict.summary()), verdict.faults(), verdict.broken()).flatMap(List::stream).toList());
         verdict.broken().forEach(broken -> System.out.println("seed " + seed + ": " + broken));

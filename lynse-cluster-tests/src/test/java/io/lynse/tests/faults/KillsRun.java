@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.CollectionName;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import io.lynse.tests.processes.GroupRows;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,19 +136,19 @@ class KillsRun {
         Member victim = victim(cluster, outage);
         Member door = standby ? cluster.are(Fault.Victim.STANDBY_COORDINATOR).getFirst() : cluster.leader();
         Event event;
-        List<Client> writers = new ArrayList<>();
-        List<Client> readers = new ArrayList<>();
-        List<Client> searchers = new ArrayList<>();
+        List<AvailabilityProbe> writers = new ArrayList<>();
+        List<AvailabilityProbe> readers = new ArrayList<>();
+        List<AvailabilityProbe> searchers = new ArrayList<>();
         try {
             for (int i = 0; i < LiveCluster.GROUPS; i++) {
                 Api api = door.node().api().withTimeout(REQUEST);
                 String name = "sg" + i;
                 long known = rowIn(name);
                 api.call("/upsert", row(known));
-                writers.add(new Client(api, () -> write(name)));
-                readers.add(new Client(api, () -> read(known)));
+                writers.add(new AvailabilityProbe(api, () -> write(name)));
+                readers.add(new AvailabilityProbe(api, () -> read(known)));
             }
-            searchers.add(new Client(door.node().api().withTimeout(REQUEST), KillsRun::search));
+            searchers.add(new AvailabilityProbe(door.node().api().withTimeout(REQUEST), KillsRun::search));
             await().atMost(PATIENCE).until(() -> searchers.getFirst().answered() > answersBefore && IntStream.range(0, LiveCluster.GROUPS)
                     .allMatch(i -> writers.get(i).answered() > answersBefore && readers.get(i).answered() > answersBefore));
             answersBefore = WARM_ANSWERS;
@@ -162,9 +162,9 @@ class KillsRun {
             TimeUnit.NANOSECONDS.sleep(Math.max(0, begun + AFTER.toNanos() - System.nanoTime()));
             event = new Event(group, ledRaft, standby, at, begun, System.nanoTime());
         } finally {
-            writers.forEach(Client::close);
-            readers.forEach(Client::close);
-            searchers.forEach(Client::close);
+            writers.forEach(AvailabilityProbe::close);
+            readers.forEach(AvailabilityProbe::close);
+            searchers.forEach(AvailabilityProbe::close);
             outage.end(victim);
         }
         return judged(writers, readers, searchers.getFirst(), event);
@@ -186,7 +186,7 @@ class KillsRun {
         return victim;
     }
 
-    private static Round judged(List<Client> writers, List<Client> readers, Client searcher, Event event) {
+    private static Round judged(List<AvailabilityProbe> writers, List<AvailabilityProbe> readers, AvailabilityProbe searcher, Event event) {
         double writes = 0;
         double reads = 0;
         double others = 0;
@@ -199,10 +199,10 @@ class KillsRun {
                 others = Math.max(others, writers.get(i).gap(event.begun, event.ended));
             }
         }
-        List<Client> all = new ArrayList<>(writers);
+        List<AvailabilityProbe> all = new ArrayList<>(writers);
         all.addAll(readers);
         all.add(searcher);
-        double longest = all.stream().mapToDouble(Client::longest).max().orElse(0);
+        double longest = all.stream().mapToDouble(AvailabilityProbe::longest).max().orElse(0);
         return new Round(event.at, event.ledRaft, event.standby, writes, reads, searcher.gap(event.begun, event.ended), others, longest, all.stream().flatMap(client -> client.failures().stream()).toList());
     }
 
@@ -210,8 +210,8 @@ class KillsRun {
         return LongStream.generate(nextId::getAndIncrement).filter(id -> keepers.groupOf(id).equals(group)).findFirst().orElseThrow();
     }
 
-    private Client.Request write(String group) {
-        return new Client.Request("/upsert", row(rowIn(group)));
+    private AvailabilityProbe.Request write(String group) {
+        return new AvailabilityProbe.Request("/upsert", row(rowIn(group)));
     }
 
     private static Map<String, ?> row(long id) {
@@ -222,12 +222,12 @@ class KillsRun {
         return Map.of("database_name", DATABASE, "collection_name", COLLECTION, "ids", ids, "vectors", ids.stream().map(id -> List.of(id.floatValue())).toList());
     }
 
-    private static Client.Request read(long id) {
-        return new Client.Request("/read_by_only_id", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "id", id));
+    private static AvailabilityProbe.Request read(long id) {
+        return new AvailabilityProbe.Request("/read_by_only_id", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "id", id));
     }
 
-    private static Client.Request search() {
-        return new Client.Request("/search", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "vector", List.of(1), "k", 1));
+    private static AvailabilityProbe.Request search() {
+        return new AvailabilityProbe.Request("/search", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "vector", List.of(1), "k", 1));
     }
 
     /** Lines for docs/benchmarks.md. A run that broke off tells what it had; the rest has failed. */

@@ -2,8 +2,8 @@ package io.lynse.tests.faults;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.Api;
-import io.lynse.tests.processes.Node;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

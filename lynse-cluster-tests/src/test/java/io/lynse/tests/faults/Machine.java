@@ -1,7 +1,7 @@
 package io.lynse.tests.faults;
 
-import io.lynse.tests.processes.FreePorts;
-import io.lynse.tests.processes.Node;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.lynse.tests.faults;
 
-import io.lynse.tests.processes.LynseProcess;
-import io.lynse.tests.processes.Node;
+import io.lynse.testkit.process.LynseProcess;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.lynse.tests.faults;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.ledger.Ledger;
 import io.lynse.tests.ledger.Ledger.Reading;
+import io.lynse.tests.ledger.ObservedRow;
 import io.lynse.tests.ledger.Problem;
-import io.lynse.tests.ledger.StoredRow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,10 +64,10 @@ final class Readers implements AutoCloseable {
     private void read(Api door, Reading reading, boolean strongly, boolean anywhere) {
         try {
             Map<String, Object> body = new HashMap<>(collection);
-            body.put("id", StoredRow.json(reading.id()));
+            body.put("id", ObservedRow.json(reading.id()));
             body.put("consistency", strongly ? "strong" : "default");
             body.put("read_from", anywhere ? "any" : "primary");
-            Answer answer = door.post("/read_by_only_id", body);
+            ApiResponse answer = door.post("/read_by_only_id", body);
             boolean absent = answer.status() == 400 && answer.error().contains("does not exist");
             if (answer.status() != 200 && !absent) {
                 failed.incrementAndGet();
@@ -87,8 +87,8 @@ final class Readers implements AutoCloseable {
         else problems.add(problem);
     }
 
-    private static @Nullable StoredRow row(JsonNode triple) {
-        List<StoredRow> rows = StoredRow.of(triple, Api.JSON.createArrayNode());
+    private static @Nullable ObservedRow row(JsonNode triple) {
+        List<ObservedRow> rows = ObservedRow.of(triple, Api.JSON.createArrayNode());
         return rows.isEmpty() ? null : rows.getFirst();
     }
 

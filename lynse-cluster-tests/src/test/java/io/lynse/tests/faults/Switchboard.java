@@ -1,6 +1,6 @@
 package io.lynse.tests.faults;
 
-import io.lynse.tests.processes.Node;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -88,7 +88,7 @@ public final class Ledger {
      * Judges what a read showed. A version in doubt that was shown is committed, and counts as acknowledged from then on.
      * @param row null: there was none. Whether it is deleted is not looked at: reads by id show deleted rows too
      */
-    public Optional<Problem> end(Reading reading, @Nullable StoredRow row) {
+    public Optional<Problem> end(Reading reading, @Nullable ObservedRow row) {
         RowId id = reading.id();
         int found = row == null ? 0 : row.version().number();
         Account account = accounts.computeIfPresent(id, (_, before) ->
@@ -106,17 +106,17 @@ public final class Ledger {
     // ---- what is stored when nothing is written
 
     /** Later runs go on from what the last one left: what was in doubt is settled by what was found. */
-    public void settle(List<StoredRow> found) {
+    public void settle(List<ObservedRow> found) {
         Map<RowId, Version> present = new ConcurrentHashMap<>();
         found.forEach(row -> present.put(row.id(), row.version()));
         accounts.replaceAll((id, account) -> new Account(present.get(id), null));
     }
 
     /** @return the broken promises; none: everything stored is as the clients were told */
-    public List<Problem> problems(List<StoredRow> found) {
+    public List<Problem> problems(List<ObservedRow> found) {
         var problems = new ArrayList<Problem>();
         Set<RowId> seen = new HashSet<>();
-        for (StoredRow row : found) {
+        for (ObservedRow row : found) {
             if (!seen.add(row.id())) problems.add(new Problem(Kind.TWICE, row.id(), "is there twice"));
             judge(row).ifPresent(problems::add);
         }
@@ -126,7 +126,7 @@ public final class Ledger {
         return problems;
     }
 
-    private Optional<Problem> judge(StoredRow row) {
+    private Optional<Problem> judge(ObservedRow row) {
         Account account = accounts.get(row.id());
         if (account == null || account.acknowledged() == null && account.inDoubt() == null) {
             return Optional.of(new Problem(Kind.PHANTOM, row.id(), "is there although it was refused or never sent"));

@@ -3,7 +3,7 @@ package io.lynse.tests.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.RowId;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import io.lynse.tests.ledger.Ledger.Reading;
 import io.lynse.tests.ledger.Problem.Kind;
 import java.util.List;
@@ -106,12 +106,12 @@ class LedgerTest {
     @Test
     void findsDamagedFieldsAndVectors() {
         ledger.acknowledged(ONE);
-        StoredRow fine = stored(ONE);
+        ObservedRow fine = stored(ONE);
         ObjectNode otherFields = ((ObjectNode) fine.fields()).deepCopy().put("name", "other");
         var otherVector = Api.JSON.createArrayNode().add(1.0);
 
-        assertThat(ledger.problems(List.of(new StoredRow(fine.id(), fine.vector(), otherFields, false)))).isNotEmpty();
-        assertThat(ledger.problems(List.of(new StoredRow(fine.id(), otherVector, fine.fields(), false)))).isNotEmpty();
+        assertThat(ledger.problems(List.of(new ObservedRow(fine.id(), fine.vector(), otherFields, false)))).isNotEmpty();
+        assertThat(ledger.problems(List.of(new ObservedRow(fine.id(), otherVector, fine.fields(), false)))).isNotEmpty();
     }
 
     @Test
@@ -174,13 +174,13 @@ class LedgerTest {
         ledger.acknowledged(ONE);
         Reading reading = ledger.begin(new Random(1)).orElseThrow();
 
-        assertThat(ledger.end(reading, new StoredRow(ONE.id(), Api.JSON.createArrayNode().add(1.0), stored(ONE).fields(), false)))
+        assertThat(ledger.end(reading, new ObservedRow(ONE.id(), Api.JSON.createArrayNode().add(1.0), stored(ONE).fields(), false)))
                 .map(Problem::kind).contains(Kind.DAMAGED);
     }
 
-    private static StoredRow stored(Version version) {
+    private static ObservedRow stored(Version version) {
         var vector = Api.JSON.readTree(Api.JSON.writeValueAsString(version.vector()));
         var fields = Api.JSON.readTree(Api.JSON.writeValueAsString(version.fields()));
-        return new StoredRow(version.id(), vector, fields, version.deleted());
+        return new ObservedRow(version.id(), vector, fields, version.deleted());
     }
 }

@@ -6,8 +6,8 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
-import io.lynse.tests.linearizability.Answer.Changed;
-import io.lynse.tests.linearizability.Answer.Saw;
+import io.lynse.tests.linearizability.CallResult.Changed;
+import io.lynse.tests.linearizability.CallResult.Saw;
 import java.util.List;
 import java.util.Random;
 
@@ -42,7 +42,7 @@ final class Caller {
         return Call.propose(new Command.Led(known.control().lease().epoch(), naming()));
     }
 
-    void learn(Answer answer) {
+    void learn(CallResult answer) {
         switch (answer) {
             case Saw(Whole state) -> known = state;
             case Changed(LeaseImage lease) -> known = known.with(known.control().with(lease));

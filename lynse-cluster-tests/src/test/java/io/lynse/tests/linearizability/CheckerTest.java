@@ -38,7 +38,7 @@ class CheckerTest {
     @Test
     void whatHappenedInSomeOrderIsLinearizable() {
         for (long seed = 1; seed <= HISTORIES; seed++) {
-            History history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0);
+            CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0);
             assertThat(history.operations()).hasSizeGreaterThanOrEqualTo(CALLS);
             assertThat(history.check()).as("seed %d", seed).isInstanceOf(Verdict.Linearizable.class);
         }
@@ -48,7 +48,7 @@ class CheckerTest {
     void whatWasNeverAnsweredMayHaveHappenedAnyTimeOrNever() {
         int unknown = 0;
         for (long seed = 1; seed <= HISTORIES; seed++) {
-            History history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0.05);
+            CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0.05);
             unknown += (int) history.operations().stream().filter(operation -> operation.outcome() instanceof Outcome.Unknown).count();
             assertThat(history.check()).as("seed %d", seed).isInstanceOf(Verdict.Linearizable.class);
         }
@@ -59,10 +59,10 @@ class CheckerTest {
     @EnumSource
     void aWrongAnswerIsFound(Mutation mutation) {
         for (long seed = 1; seed <= HISTORIES; seed++) {
-            History history = SimulatedHistory.of(seed, CLIENTS, CALLS, seed % 2 == 0 ? 0 : 0.1);
-            Optional<List<Operation<Call, Answer>>> wrong = mutation.apply(history, new Random(seed));
+            CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, seed % 2 == 0 ? 0 : 0.1);
+            Optional<List<Operation<Call, CallResult>>> wrong = mutation.apply(history, new Random(seed));
             assertThat(wrong).as("a place for it, seed %d", seed).isPresent();
-            assertThat(new History(history.before(), wrong.orElseThrow()).check()).as("seed %d", seed).isInstanceOf(Verdict.Violation.class);
+            assertThat(new CallHistory(history.before(), wrong.orElseThrow()).check()).as("seed %d", seed).isInstanceOf(Verdict.Violation.class);
         }
     }
 
@@ -74,26 +74,26 @@ class CheckerTest {
         Whole before = SimulatedHistory.BEFORE;
         Whole after = before.with(before.control().with(new LeaseImage(LeaseEpoch.NONE.next(), holder, 0)));
         var told = List.of(
-                Operation.<Call, Answer>answered(0, acquire, 2, new Answer.Changed(after.control().lease()), 3),
-                Operation.<Call, Answer>answered(0, new Call.Read(), 4, new Answer.Saw(after), 5));
-        assertThat(Mutation.REFUSED_THOUGH_DONE.apply(new History(before, told), new Random(1))).isPresent();
+                Operation.<Call, CallResult>answered(0, acquire, 2, new CallResult.Changed(after.control().lease()), 3),
+                Operation.<Call, CallResult>answered(0, new Call.Read(), 4, new CallResult.Saw(after), 5));
+        assertThat(Mutation.REFUSED_THOUGH_DONE.apply(new CallHistory(before, told), new Random(1))).isPresent();
         var withUnknown = new ArrayList<>(told);
         withUnknown.add(Operation.unknown(0, acquire, 1));
-        assertThat(Mutation.REFUSED_THOUGH_DONE.apply(new History(before, withUnknown), new Random(1))).isEmpty();
+        assertThat(Mutation.REFUSED_THOUGH_DONE.apply(new CallHistory(before, withUnknown), new Random(1))).isEmpty();
     }
 
     @Test
     void aReadOfTwoMomentsIsFound() {
         for (long seed = 1; seed <= HISTORIES; seed++) {
-            History history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0);
+            CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0);
             assertThat(history.tornReads()).isEmpty();
             Whole last = history.before();
-            for (Operation<Call, Answer> operation : history.operations()) {
-                if (operation.outcome() instanceof Outcome.Answered<Answer>(Answer.Saw(Whole whole), _)) last = whole;
+            for (Operation<Call, CallResult> operation : history.operations()) {
+                if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult.Saw(Whole whole), _)) last = whole;
             }
             var torn = new ArrayList<>(history.operations());
-            torn.add(Operation.answered(0, new Call.Read(), 0, new Answer.Saw(last.with(SimulatedHistory.BEFORE.control())), Long.MAX_VALUE));
-            assertThat(new History(history.before(), torn).tornReads()).as("seed %d", seed).isPresent();
+            torn.add(Operation.answered(0, new Call.Read(), 0, new CallResult.Saw(last.with(SimulatedHistory.BEFORE.control())), Long.MAX_VALUE));
+            assertThat(new CallHistory(history.before(), torn).tornReads()).as("seed %d", seed).isPresent();
         }
     }
 
@@ -104,17 +104,17 @@ class CheckerTest {
         int good = 0;
         int all = 5_000;
         for (long seed = 0; seed < all; seed++) {
-            List<Operation<Call, Answer>> history = fewCalls(new Random(seed));
+            List<Operation<Call, CallResult>> history = fewCalls(new Random(seed));
             boolean expected = someOrderFits(before, history, new boolean[history.size()]);
-            Verdict<Call, Answer> verdict = Checker.check(new CounterModel(before), history);
+            Verdict<Call, CallResult> verdict = Checker.check(new CounterModel(before), history);
             assertThat(verdict instanceof Verdict.Linearizable).as("seed %d: %s", seed, history).isEqualTo(expected);
             if (expected) good++;
         }
         assertThat(good).isBetween(all / 10, all - all / 10);
     }
 
-    private static List<Operation<Call, Answer>> fewCalls(Random random) {
-        var calls = new ArrayList<Operation<Call, Answer>>();
+    private static List<Operation<Call, CallResult>> fewCalls(Random random) {
+        var calls = new ArrayList<Operation<Call, CallResult>>();
         int count = 2 + random.nextInt(4);
         for (int i = 0; i < count; i++) {
             long invoked = random.nextInt(20);
@@ -123,20 +123,20 @@ class CheckerTest {
             Call call = read ? new Call.Read() : Call.propose(new Command.AllocateIds(new CollectionId(1), 1, 0));
             int value = random.nextInt(3);
             if (random.nextInt(4) == 0) calls.add(Operation.unknown(i, call, invoked));
-            else calls.add(Operation.answered(i, call, invoked, read ? new Answer.Saw(new Counter(value, 0)) : new Answer.Changed((long) value), returned));
+            else calls.add(Operation.answered(i, call, invoked, read ? new CallResult.Saw(new Counter(value, 0)) : new CallResult.Changed((long) value), returned));
         }
         return calls;
     }
 
-    private static boolean someOrderFits(Counter state, List<Operation<Call, Answer>> history, boolean[] placed) {
+    private static boolean someOrderFits(Counter state, List<Operation<Call, CallResult>> history, boolean[] placed) {
         boolean done = true;
         for (int next = 0; next < placed.length; next++) {
-            Operation<Call, Answer> operation = history.get(next);
+            Operation<Call, CallResult> operation = history.get(next);
             if (placed[next]) continue;
             if (operation.outcome() instanceof Outcome.Answered) done = false;
             if (mustWait(next, history, placed)) continue;
-            Model.Step<Counter, Answer> step = new CounterModel(state).apply(state, operation.call());
-            if (operation.outcome() instanceof Outcome.Answered<Answer>(Answer answer, _) && !answer.equals(step.answer())) continue;
+            Model.Step<Counter, CallResult> step = new CounterModel(state).apply(state, operation.call());
+            if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult answer, _) && !answer.equals(step.answer())) continue;
             boolean[] more = Arrays.copyOf(placed, placed.length);
             more[next] = true;
             if (someOrderFits(step.next(), history, more)) return true;
@@ -144,7 +144,7 @@ class CheckerTest {
         return done;
     }
 
-    private static boolean mustWait(int next, List<Operation<Call, Answer>> history, boolean[] placed) {
+    private static boolean mustWait(int next, List<Operation<Call, CallResult>> history, boolean[] placed) {
         for (int other = 0; other < placed.length; other++) {
             if (!placed[other] && history.get(other).precedes(history.get(next))) return true;
         }
@@ -161,11 +161,11 @@ class CheckerTest {
             for (int i = 0; i < CALLS; i++) {
                 Caller caller = callers.get(i % 2);
                 Call call = caller.next();
-                Model.Step<Whole, Answer> step = new WholeModel(state).apply(state, call);
+                Model.Step<Whole, CallResult> step = new WholeModel(state).apply(state, call);
                 state = step.next();
                 if (call instanceof Call.Propose(Command command)) {
                     switch (Decision.decide(image, command)) {
-                        case Decision.Refused _ -> assertThat(step.answer()).as("%s", command).isEqualTo(Answer.REFUSED);
+                        case Decision.Refused _ -> assertThat(step.answer()).as("%s", command).isEqualTo(CallResult.REFUSED);
                         case Decision.Accepted(var records) -> {
                             assertThat(step.answer()).as("%s", command).isEqualTo(Whole.answer(records));
                             for (MetadataRecord record : records) image = image.apply(record);

@@ -15,7 +15,7 @@ import java.util.Random;
 interface Door {
 
     /** @throws LynseException as the product's own clients are told */
-    Answer ask(Call call);
+    CallResult ask(Call call);
 
     /** A coordinator's: it asks one owner after the other until one has answered. */
     static Door coordinator(OwnersAuthority authority) {
@@ -27,8 +27,8 @@ interface Door {
 
     Duration PATIENCE = Duration.ofSeconds(3);
 
-    private static Answer saw(ClusterImage image) {
-        return new Answer.Saw(Whole.of(image));
+    private static CallResult saw(ClusterImage image) {
+        return new CallResult.Saw(Whole.of(image));
     }
 
     /**
@@ -40,14 +40,14 @@ interface Door {
             private long proposals;
 
             @Override
-            public Answer ask(Call call) {
+            public CallResult ask(Call call) {
                 return switch (call) {
                     case Call.Read _ -> saw(Objects.requireNonNull(any().read(soon()).image()));
                     case Call.Propose propose -> propose(propose, new OwnerClient.ProposalId(proposer, ++proposals));
                 };
             }
 
-            private Answer propose(Call.Propose propose, OwnerClient.ProposalId id) {
+            private CallResult propose(Call.Propose propose, OwnerClient.ProposalId id) {
                 try {
                     return Whole.answer(any().propose(id, propose.command(), soon()).records());
                 } catch (LynseException failed) {
@@ -57,7 +57,7 @@ interface Door {
             }
 
             /** What is unknown stays so, unless it is decided now. */
-            private Answer again(Call.Propose propose, OwnerClient.ProposalId id, LynseException first) {
+            private CallResult again(Call.Propose propose, OwnerClient.ProposalId id, LynseException first) {
                 try {
                     return Whole.answer(any().propose(id, propose.command(), soon()).records());
                 } catch (LynseException failed) {

@@ -3,7 +3,7 @@ package io.lynse.tests.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.tests.linearizability.Checker.Verdict;
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,9 +39,9 @@ class LinearizabilityRun {
     private static @Nullable String trouble(long seed) throws IOException, InterruptedException {
         Path folder = Repository.freshFolder("linearizability-" + seed);
         long begun = System.nanoTime();
-        Trial.Record record;
+        LinearizabilityTrial.Record record;
         try {
-            record = Trial.run(seed, folder);
+            record = LinearizabilityTrial.run(seed, folder);
         } catch (RuntimeException | AssertionError failed) {
             failed.printStackTrace(System.out);
             return failed.toString();
@@ -53,11 +53,11 @@ class LinearizabilityRun {
         return trouble != null ? trouble : unnoticed(record.history(), seed);
     }
 
-    private static @Nullable String judge(History history, Path folder) throws IOException {
+    private static @Nullable String judge(CallHistory history, Path folder) throws IOException {
         return switch (history.check()) {
             case Verdict.Linearizable _ -> history.tornReads().map(reads -> "reads that saw more than one moment: " + reads).orElse(null);
             case Verdict.Undecided(int configurations) -> "undecided after " + configurations + " configurations";
-            case Verdict.Violation<Call, Answer>(var longest, var stuck) -> {
+            case Verdict.Violation<Call, CallResult>(var longest, var stuck) -> {
                 Path file = folder.resolve("violation.txt");
                 Files.write(file, Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck)).map(Object::toString).toList());
                 yield "no order explains what clients saw, see " + file;
@@ -66,9 +66,9 @@ class LinearizabilityRun {
     }
 
     /** A history in which wrong answers would not be noticed proves nothing. */
-    private static @Nullable String unnoticed(History history, long seed) {
+    private static @Nullable String unnoticed(CallHistory history, long seed) {
         for (Mutation mutation : Mutation.values()) {
-            Optional<History> wrong = mutation.apply(history, new Random(seed)).map(operations -> new History(history.before(), operations));
+            Optional<CallHistory> wrong = mutation.apply(history, new Random(seed)).map(operations -> new CallHistory(history.before(), operations));
             if (wrong.isPresent() && wrong.get().check() instanceof Verdict.Linearizable) return "a history made wrong is taken for a good one: " + mutation;
         }
         return null;

@@ -2,8 +2,8 @@ package io.lynse.tests.linearizability;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
-import io.lynse.tests.linearizability.Answer.Changed;
-import io.lynse.tests.linearizability.Answer.Saw;
+import io.lynse.tests.linearizability.CallResult.Changed;
+import io.lynse.tests.linearizability.CallResult.Saw;
 import io.lynse.tests.linearizability.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +22,7 @@ enum Mutation {
     /** A read does not see what was given out before it began. */
     STALE_READ {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::isAllocation, Mutation::isRead, Operation::precedes).map(found -> {
                 long id = counter(found.first());
                 return replaced(history, found.second(), seen(found.second(), id, firstId(found.first())));
@@ -33,7 +33,7 @@ enum Mutation {
     /** A read sees what is given out only after it was answered. */
     READ_OF_THE_FUTURE {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::isRead, Mutation::isAllocation, Operation::precedes).map(found -> {
                 long id = counter(found.second());
                 return replaced(history, found.first(), seen(found.first(), id, firstId(found.second()) + count(found.second())));
@@ -44,7 +44,7 @@ enum Mutation {
     /** A read sees what never was. */
     PHANTOM_READ {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::isAllocation, Mutation::isRead, Operation::precedes).map(found -> {
                 long id = counter(found.first());
                 Whole saw = saw(found.second());
@@ -56,11 +56,11 @@ enum Mutation {
     /** Two reads, one after the other, tell in the wrong order. */
     READS_SWAPPED {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::isRead, Mutation::isRead, (first, second) -> first.precedes(second)
                     && !saw(first).counters().equals(saw(second).counters())).map(found -> {
                         var swapped = replaced(history, found.first(), new Saw(saw(found.second())));
-                        return replaced(new History(history.before(), swapped), found.second(), new Saw(saw(found.first())));
+                        return replaced(new CallHistory(history.before(), swapped), found.second(), new Saw(saw(found.first())));
                     });
         }
     },
@@ -68,7 +68,7 @@ enum Mutation {
     /** The same ids are given out twice. */
     IDS_GIVEN_TWICE {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::isAllocation, Mutation::isAllocation, (first, second) -> first.precedes(second) && counter(first) == counter(second))
                     .map(found -> replaced(history, found.second(), new Changed(firstId(found.first()))));
         }
@@ -77,12 +77,12 @@ enum Mutation {
     /** A lease that was taken, and seen to be, is told to have been refused. Its client asked for it once, so no call of unknown outcome explains it. */
     REFUSED_THOUGH_DONE {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, took -> tookLease(took) && once(history, took.call()), Mutation::isRead, (took, read) ->
-                    answer(took).equals(new Changed(saw(read).control().lease()))).map(found -> replaced(history, found.first(), Answer.REFUSED));
+                    answer(took).equals(new Changed(saw(read).control().lease()))).map(found -> replaced(history, found.first(), CallResult.REFUSED));
         }
 
-        private static boolean once(History history, Call call) {
+        private static boolean once(CallHistory history, Call call) {
             return history.operations().stream().filter(operation -> operation.call().equals(call)).count() == 1;
         }
     },
@@ -90,7 +90,7 @@ enum Mutation {
     /** Two clients are told that they took one epoch of the lease. */
     TWO_HOLDERS {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::tookLease, Mutation::wasRefusedLease, (took, refused) -> acquire(took).seen().equals(acquire(refused).seen()))
                     .map(found -> replaced(history, found.second(), new Changed(
                             new LeaseImage(acquire(found.second()).seen().next(), acquire(found.second()).holder(), 0))));
@@ -100,7 +100,7 @@ enum Mutation {
     /** Ids were given out though their client was told that nothing happened. */
     DONE_THOUGH_DENIED {
         @Override
-        Optional<List<Operation<Call, Answer>>> apply(History history, Random random) {
+        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
             return pair(history, random, Mutation::isAllocation, Mutation::isRead, (given, read) ->
                     saw(read).counter(counter(given)).nextId() == firstId(given) + count(given)).map(found -> {
                 var left = new ArrayList<>(history.operations());
@@ -110,83 +110,83 @@ enum Mutation {
         }
     };
 
-    private record Pair(Operation<Call, Answer> first, Operation<Call, Answer> second) {}
+    private record Pair(Operation<Call, CallResult> first, Operation<Call, CallResult> second) {}
 
     /** The operations of the history, wrong now; empty: it has no place for this. */
-    abstract Optional<List<Operation<Call, Answer>>> apply(History history, Random random);
+    abstract Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random);
 
     private static Optional<Pair> pair(
-            History history, Random random, Predicate<Operation<Call, Answer>> first, Predicate<Operation<Call, Answer>> second,
-            BiPredicate<Operation<Call, Answer>, Operation<Call, Answer>> both) {
+            CallHistory history, Random random, Predicate<Operation<Call, CallResult>> first, Predicate<Operation<Call, CallResult>> second,
+            BiPredicate<Operation<Call, CallResult>, Operation<Call, CallResult>> both) {
         var shuffled = new ArrayList<>(history.operations().stream().filter(operation -> operation.outcome() instanceof Outcome.Answered).toList());
         Collections.shuffle(shuffled, random);
-        List<Operation<Call, Answer>> seconds = shuffled.stream().filter(second).toList();
-        for (Operation<Call, Answer> one : shuffled) {
+        List<Operation<Call, CallResult>> seconds = shuffled.stream().filter(second).toList();
+        for (Operation<Call, CallResult> one : shuffled) {
             if (!first.test(one)) continue;
-            for (Operation<Call, Answer> other : seconds) {
+            for (Operation<Call, CallResult> other : seconds) {
                 if (one != other && both.test(one, other)) return Optional.of(new Pair(one, other));
             }
         }
         return Optional.empty();
     }
 
-    private static List<Operation<Call, Answer>> replaced(History history, Operation<Call, Answer> wrong, Answer answer) {
+    private static List<Operation<Call, CallResult>> replaced(CallHistory history, Operation<Call, CallResult> wrong, CallResult answer) {
         var operations = new ArrayList<>(history.operations());
         operations.set(operations.indexOf(wrong), wrong.answering(answer));
         return operations;
     }
 
-    private static Answer answer(Operation<Call, Answer> operation) {
-        if (operation.outcome() instanceof Outcome.Answered<Answer>(Answer answer, _)) return answer;
+    private static CallResult answer(Operation<Call, CallResult> operation) {
+        if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult answer, _)) return answer;
         throw new IllegalArgumentException("not answered: " + operation);
     }
 
-    private static boolean isRead(Operation<Call, Answer> operation) {
+    private static boolean isRead(Operation<Call, CallResult> operation) {
         return operation.call() instanceof Call.Read;
     }
 
-    private static Whole saw(Operation<Call, Answer> read) {
+    private static Whole saw(Operation<Call, CallResult> read) {
         if (answer(read) instanceof Saw(Whole state)) return state;
         throw new IllegalArgumentException("no read: " + read);
     }
 
-    private static Answer seen(Operation<Call, Answer> read, long counter, long nextId) {
+    private static CallResult seen(Operation<Call, CallResult> read, long counter, long nextId) {
         Whole saw = saw(read);
         return new Saw(saw.with(counter, new Counter(nextId, saw.counter(counter).dimension())));
     }
 
-    private static boolean isAllocation(Operation<Call, Answer> operation) {
+    private static boolean isAllocation(Operation<Call, CallResult> operation) {
         return operation.call() instanceof Call.Propose(Command.AllocateIds _);
     }
 
-    private static Command.AllocateIds allocation(Operation<Call, Answer> operation) {
+    private static Command.AllocateIds allocation(Operation<Call, CallResult> operation) {
         if (operation.call() instanceof Call.Propose(Command.AllocateIds allocate)) return allocate;
         throw new IllegalArgumentException("no allocation: " + operation);
     }
 
-    private static long counter(Operation<Call, Answer> operation) {
+    private static long counter(Operation<Call, CallResult> operation) {
         return allocation(operation).collection().value();
     }
 
-    private static long count(Operation<Call, Answer> operation) {
+    private static long count(Operation<Call, CallResult> operation) {
         return allocation(operation).count();
     }
 
-    private static long firstId(Operation<Call, Answer> operation) {
+    private static long firstId(Operation<Call, CallResult> operation) {
         if (answer(operation) instanceof Changed(Long first)) return first;
         throw new IllegalArgumentException("no allocation: " + operation);
     }
 
-    private static Command.AcquireLease acquire(Operation<Call, Answer> operation) {
+    private static Command.AcquireLease acquire(Operation<Call, CallResult> operation) {
         if (operation.call() instanceof Call.Propose(Command.AcquireLease acquire)) return acquire;
         throw new IllegalArgumentException("no call for the lease: " + operation);
     }
 
-    private static boolean tookLease(Operation<Call, Answer> operation) {
+    private static boolean tookLease(Operation<Call, CallResult> operation) {
         return operation.call() instanceof Call.Propose(Command.AcquireLease _) && answer(operation) instanceof Changed;
     }
 
-    private static boolean wasRefusedLease(Operation<Call, Answer> operation) {
-        return operation.call() instanceof Call.Propose(Command.AcquireLease _) && answer(operation) instanceof Answer.Refused;
+    private static boolean wasRefusedLease(Operation<Call, CallResult> operation) {
+        return operation.call() instanceof Call.Propose(Command.AcquireLease _) && answer(operation) instanceof CallResult.Refused;
     }
 }

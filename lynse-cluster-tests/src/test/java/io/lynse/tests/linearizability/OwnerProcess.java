@@ -2,7 +2,7 @@ package io.lynse.tests.linearizability;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.processes.Repository;
+import io.lynse.testkit.process.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
@@ -25,10 +25,10 @@ final class OwnerProcess implements AutoCloseable {
 
     private final int number;
     private final Path folder;
-    private final Network network;
+    private final ProxyNetwork network;
     private @Nullable Process process;
 
-    OwnerProcess(int number, Path folder, Network network) throws IOException {
+    OwnerProcess(int number, Path folder, ProxyNetwork network) throws IOException {
         this.number = number;
         this.folder = folder;
         this.network = network;
@@ -47,9 +47,9 @@ final class OwnerProcess implements AutoCloseable {
         command.add("-Djdk.net.hosts.file=" + hosts());
         command.addAll(classes());
         command.add(OwnerMain.class.getName());
-        command.addAll(List.of(folder.resolve(Network.name(number)).toString(), Integer.toString(network.address(number).getPort())));
+        command.addAll(List.of(folder.resolve(ProxyNetwork.name(number)).toString(), Integer.toString(network.address(number).getPort())));
         process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(Network.name(number) + ".log").toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(ProxyNetwork.name(number) + ".log").toFile()))
                 .start();
     }
 
@@ -70,7 +70,7 @@ final class OwnerProcess implements AutoCloseable {
     }
 
     boolean isListening() {
-        if (!running().isAlive()) throw new AssertionError(Network.name(number) + " ended with " + running().exitValue() + ", see its log in " + folder);
+        if (!running().isAlive()) throw new AssertionError(ProxyNetwork.name(number) + " ended with " + running().exitValue() + ", see its log in " + folder);
         try (var socket = new Socket()) {
             socket.connect(network.address(number));
             return true;
@@ -99,7 +99,7 @@ final class OwnerProcess implements AutoCloseable {
     }
 
     private Process running() {
-        if (process == null) throw new IllegalStateException(Network.name(number) + " was never started");
+        if (process == null) throw new IllegalStateException(ProxyNetwork.name(number) + " was never started");
         return process;
     }
 

@@ -26,7 +26,7 @@ final class OwnerProcesses implements AutoCloseable {
     private final List<OwnerProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    OwnerProcesses(Path folder, Network network) throws IOException {
+    OwnerProcesses(Path folder, ProxyNetwork network) throws IOException {
         for (int owner = 0; owner < COUNT; owner++) {
             processes.add(new OwnerProcess(owner, folder, network));
             channels.add(NettyChannelBuilder.forAddress(network.address(owner)).usePlaintext().build());

@@ -24,7 +24,7 @@ final class SimulatedHistory {
     private final double unknown;
     private final WholeModel model = new WholeModel(BEFORE);
     private final PriorityQueue<Event> events = new PriorityQueue<>((a, b) -> Long.compare(a.time(), b.time()));
-    private final List<Operation<Call, Answer>> operations = new ArrayList<>();
+    private final List<Operation<Call, CallResult>> operations = new ArrayList<>();
     private Whole state = BEFORE;
     private int asked;
 
@@ -36,7 +36,7 @@ final class SimulatedHistory {
     /**
      * @param unknown the part of the calls whose outcome their client never learns; half of them take effect, some long afterwards
      */
-    static History of(long seed, int clients, int calls, double unknown) {
+    static CallHistory of(long seed, int clients, int calls, double unknown) {
         var simulation = new SimulatedHistory(seed, unknown);
         for (int client = 0; client < clients; client++) {
             int number = client;
@@ -44,7 +44,7 @@ final class SimulatedHistory {
             simulation.at(client, () -> simulation.ask(number, caller, number, calls));
         }
         while (!simulation.events.isEmpty()) simulation.events.remove().what().run();
-        return new History(BEFORE, simulation.operations);
+        return new CallHistory(BEFORE, simulation.operations);
     }
 
     private void at(long time, Runnable what) {
@@ -61,7 +61,7 @@ final class SimulatedHistory {
             if (random.nextBoolean()) at(now + 1 + random.nextInt(TAKES_MAX_UNHEARD), () -> state = model.apply(state, call).next());
         } else {
             at(effect, () -> {
-                Model.Step<Whole, Answer> step = model.apply(state, call);
+                Model.Step<Whole, CallResult> step = model.apply(state, call);
                 state = step.next();
                 operations.add(Operation.answered(client, call, now, step.answer(), returned));
                 at(returned, () -> caller.learn(step.answer()));

@@ -46,10 +46,10 @@ record Whole(Control control, Map<Long, Counter> counters) {
         };
     }
 
-    static Answer answer(List<MetadataRecord> records) {
-        if (records.isEmpty()) return Answer.UNCHANGED;
+    static CallResult answer(List<MetadataRecord> records) {
+        if (records.isEmpty()) return CallResult.UNCHANGED;
         if (records.size() > 1) throw new IllegalArgumentException("one call, more than one change: " + records);
-        return new Answer.Changed(switch (records.getFirst()) {
+        return new CallResult.Changed(switch (records.getFirst()) {
             case MetadataRecord.DatabaseCreated(String name) -> name;
             case MetadataRecord.DatabaseDropped(String name) -> name;
             case MetadataRecord.CollectionDeclared(var collection) -> collection.id().value();

@@ -3,14 +3,16 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.ShardNodes;
+
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.Durability;
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
 import io.lynse.tests.docs.Troubleshooting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -155,12 +157,12 @@ class AddedGroupIT {
         beside.join();
     }
 
-    private Answer addGroup(String name, String primary) {
+    private ApiResponse addGroup(String name, String primary) {
         return addGroup(Map.of("name", name, "primary", primary));
     }
 
     /** Asked again, as an operator would, while the metadata's owner has not decided: a disk that stands still for two seconds is enough for that. */
-    private Answer addGroup(Map<String, ?> group) {
+    private ApiResponse addGroup(Map<String, ?> group) {
         return await().atMost(LONG).until(() -> api.post("/cluster/add-group", group), answer -> answer.status() != 503 && answer.status() != 504);
     }
 

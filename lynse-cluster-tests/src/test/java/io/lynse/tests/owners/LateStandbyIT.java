@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.ShardNodes;
+
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
@@ -10,9 +12,9 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
-import io.lynse.tests.processes.FreePorts;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,19 +83,19 @@ class LateStandbyIT {
     void requestsReachTheCollectionThatHasTheNameNow() throws Exception {
         known.getLast().hold();
         recreate(2);
-        Answer written = write(standby, 1000, 2);
+        ApiResponse written = write(standby, 1000, 2);
         assertThat(written.status()).as("%s", written).isEqualTo(200);
         assertThat(count()).isEqualTo(ROWS);
 
         known.getLast().hold();
         recreate(3);
-        Answer longer = write(standby, 2000, 3);
+        ApiResponse longer = write(standby, 2000, 3);
         assertThat(longer.status()).as("%s", longer).isEqualTo(200);
         assertThat(count()).isEqualTo(ROWS);
 
         known.getLast().hold();
         leader.decided("/drop_collection", named());
-        Answer gone = write(standby, 3000, 3);
+        ApiResponse gone = write(standby, 3000, 3);
         assertThat(gone.status()).as("%s", gone).isEqualTo(404);
         assertThat(gone.error()).contains("docs");
     }
@@ -107,7 +109,7 @@ class LateStandbyIT {
         await().atMost(LONG).ignoreExceptions().until(() -> leader.post("/required_collection", with("dim", dimension)).status() == 200);
     }
 
-    private static Answer write(Api api, int firstId, int dimension) {
+    private static ApiResponse write(Api api, int firstId, int dimension) {
         return api.settled("/upsert", with(
                 "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList(), "vectors", Collections.nCopies(ROWS, Collections.nCopies(dimension, 1.0))));
     }

@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.ShardNodes;
+
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
@@ -15,8 +17,8 @@ import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionName;
 import io.lynse.model.RowId;
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,11 +85,11 @@ class MetadataAwayIT {
         nodes.stop(2);
         await().atMost(LONG).until(() -> !metadata().at("/decides").asBoolean());
         await().atMost(LONG).untilAsserted(() -> { // the last leader may take one more
-            Answer refused = createDatabase("without-two");
+            ApiResponse refused = createDatabase("without-two");
             assertThat(refused.status()).as("%s", refused).isEqualTo(503);
             assertThat(refused.error()).contains("owners of the cluster's metadata cannot decide", nodes.addresses().get(1).uri() + " cannot be reached", "go on", "2 of 3");
         });
-        Answer unknown = api().post("/search", Map.of("database_name", "db", "collection_name", "new", "vector", List.of(1, 0)));
+        ApiResponse unknown = api().post("/search", Map.of("database_name", "db", "collection_name", "new", "vector", List.of(1, 0)));
         assertThat(unknown.status()).as("nobody can say that it does not exist: %s", unknown).isEqualTo(503);
         assertGroupsServe(0, 3);
 
@@ -135,11 +137,11 @@ class MetadataAwayIT {
         for (int group : groups) {
             String id = idIn("sg" + group);
             await().atMost(LONG).untilAsserted(() -> {
-                Answer written = api().post("/upsert", with("ids", List.of(id), "vectors", List.of(List.of(1, group))));
+                ApiResponse written = api().post("/upsert", with("ids", List.of(id), "vectors", List.of(List.of(1, group))));
                 assertThat(written.status()).as("%s", written).isEqualTo(200);
             });
             await().atMost(LONG).untilAsserted(() -> {
-                Answer read = api().post("/read_by_only_id", with("id", id));
+                ApiResponse read = api().post("/read_by_only_id", with("id", id));
                 assertThat(read.status()).as("%s", read).isEqualTo(200);
             });
         }
@@ -162,7 +164,7 @@ class MetadataAwayIT {
         });
     }
 
-    private Answer createDatabase(String name) throws IOException {
+    private ApiResponse createDatabase(String name) throws IOException {
         return api().post("/create_database", Map.of("database_name", name));
     }
 

@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.ShardNodes;
+
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
@@ -25,7 +27,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

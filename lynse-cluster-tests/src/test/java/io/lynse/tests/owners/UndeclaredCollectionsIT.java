@@ -3,13 +3,15 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.ShardNodes;
+
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

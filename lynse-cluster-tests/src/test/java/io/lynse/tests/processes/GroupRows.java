@@ -3,7 +3,7 @@ package io.lynse.tests.processes;
 import io.lynse.metadata.BucketHash;
 import io.lynse.model.CollectionName;
 import io.lynse.model.RowId;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.util.List;
 import tools.jackson.databind.JsonNode;

@@ -1,11 +1,11 @@
 package io.lynse.tests.processes;
 
 import io.lynse.model.RowId;
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.BinaryBody;
 import io.lynse.tests.ledger.Ledger;
-import io.lynse.tests.ledger.StoredRow;
+import io.lynse.tests.ledger.ObservedRow;
 import io.lynse.tests.ledger.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ public final class Ingest implements AutoCloseable {
     }
 
     /** @param run numbers the id ranges, so that each run writes rows of its own */
-    static Ingest start(Api api, String database, String collection, Ledger ledger, int run, long seed) {
+    public static Ingest start(Api api, String database, String collection, Ledger ledger, int run, long seed) {
         return start(List.of(api), Duration.ZERO, database, collection, ledger, run, seed);
     }
 
@@ -175,7 +175,7 @@ public final class Ingest implements AutoCloseable {
         private Map<RowId, Outcome> ask(Api door, String path, List<Version> rows, Map<String, String> headers, byte[] body) {
             Map<RowId, Outcome> outcomes = new HashMap<>();
             try {
-                Answer answer = door.send("POST", path, headers, body);
+                ApiResponse answer = door.send("POST", path, headers, body);
                 rows.forEach(row -> outcomes.put(row.id(), Outcome.of(answer)));
                 outcomes.putAll(Outcome.parts(answer));
                 if (answer.status() != 200) failures.add(new Failure(path, answer.status(), answer.text()));
@@ -208,7 +208,7 @@ public final class Ingest implements AutoCloseable {
         IN_DOUBT;
 
         /** What an answer says of every row that it does not name. */
-        static Outcome of(Answer answer) {
+        static Outcome of(ApiResponse answer) {
             return switch (answer.status()) {
                 case 200 -> ACKNOWLEDGED;
                 case 400, 404, 409, 413, 429, 503 -> REFUSED;
@@ -222,7 +222,7 @@ public final class Ingest implements AutoCloseable {
         }
 
         /** What an error {@code partial_write} says of each row. */
-        static Map<RowId, Outcome> parts(Answer answer) {
+        static Map<RowId, Outcome> parts(ApiResponse answer) {
             if (answer.status() == 200 || !answer.text().startsWith("{")) return Map.of();
             JsonNode error = answer.json();
             var parts = new HashMap<RowId, Outcome>();
@@ -238,6 +238,6 @@ public final class Ingest implements AutoCloseable {
     }
 
     private static List<Object> ids(List<Version> rows) {
-        return rows.stream().map(row -> StoredRow.json(row.id())).toList();
+        return rows.stream().map(row -> ObservedRow.json(row.id())).toList();
     }
 }

@@ -1,6 +1,8 @@
 package io.lynse.tests.processes;
 
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import java.util.List;
  * The cluster guide's "Quick Local Cluster": its file and its five commands, word for word. Its ports are used when they are
  * free; else each is replaced by a free one throughout.
  */
-final class QuickLocalCluster implements AutoCloseable {
+public final class QuickLocalCluster implements AutoCloseable {
 
     static final String CONFIG = """
             {
@@ -81,11 +83,11 @@ final class QuickLocalCluster implements AutoCloseable {
         return Api.at(ports.getFirst());
     }
 
-    List<Node> nodes() {
+    public List<Node> nodes() {
         return List.copyOf(nodes);
     }
 
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 

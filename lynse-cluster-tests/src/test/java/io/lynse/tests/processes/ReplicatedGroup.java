@@ -2,8 +2,14 @@ package io.lynse.tests.processes;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +21,10 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** The shard group {@code sg0} with replicas, a group of one node beside it that keeps the metadata, and a coordinator over both. */
-final class ReplicatedGroup implements AutoCloseable {
+public final class ReplicatedGroup implements AutoCloseable {
 
     /** What is done while clients write and read. */
-    interface Steps {
+    public interface Steps {
         void run() throws IOException;
     }
 
@@ -30,12 +36,12 @@ final class ReplicatedGroup implements AutoCloseable {
     private final Node coordinator;
     private final Path folder;
 
-    ReplicatedGroup(String test, int size, String... coordinatorFlags) throws IOException {
+    public ReplicatedGroup(String test, int size, String... coordinatorFlags) throws IOException {
         this(test, size, Node.SHORT_LIVED, coordinatorFlags);
     }
 
     /** @param environment of the members of {@code sg0} */
-    ReplicatedGroup(String test, int size, Map<String, String> environment, String... coordinatorFlags) throws IOException {
+    public ReplicatedGroup(String test, int size, Map<String, String> environment, String... coordinatorFlags) throws IOException {
         folder = Repository.freshFolder(test);
         List<Integer> ports = FreePorts.find(size + 2);
         for (int i = 0; i < size; i++) members.add(Node.shard("m" + i, ports.get(i), folder, "--max-top-k", "0").in(environment)); // copies are read as a whole
@@ -48,7 +54,7 @@ final class ReplicatedGroup implements AutoCloseable {
         coordinator = Node.coordinator(ports.get(size + 1), folder, coordinatorFlags);
     }
 
-    ReplicatedGroup start() throws IOException {
+    public ReplicatedGroup start() throws IOException {
         for (Node member : members) member.start();
         owner.start();
         members.forEach(Node::awaitReady);
@@ -57,41 +63,41 @@ final class ReplicatedGroup implements AutoCloseable {
         return this;
     }
 
-    Node member(int place) {
+    public Node member(int place) {
         return members.get(place);
     }
 
     /** The whole of group {@code sg1}, and alone with the metadata. */
-    Node owner() {
+    public Node owner() {
         return owner;
     }
 
-    Node coordinator() {
+    public Node coordinator() {
         return coordinator;
     }
 
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 
-    Api api() {
+    public Api api() {
         return coordinator.api();
     }
 
     /** An operator's request, sent again while the metadata does not decide. */
-    Answer operate(String verb, Map<String, ?> body) throws IOException {
-        Answer answer = api().post("/cluster/" + verb, body);
+    public ApiResponse operate(String verb, Map<String, ?> body) throws IOException {
+        ApiResponse answer = api().post("/cluster/" + verb, body);
         for (int again = 0; answer.undecided() && again < 20; again++) answer = api().post("/cluster/" + verb, body);
         return answer;
     }
 
     /** As {@link #operate}, until it is done: on a busy machine a node may not answer in time, and nothing was done then. */
-    JsonNode done(String verb, Map<String, ?> body) {
+    public JsonNode done(String verb, Map<String, ?> body) {
         return await(verb).atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> operate(verb, body), answer -> answer.status() == 200).params();
     }
 
     /** {@code primary}, or the state of the replica, or empty: no member. */
-    String state(Node node) throws IOException {
+    public String state(Node node) throws IOException {
         JsonNode group = api().get("/cluster_info?tables=false").orFail("cluster_info").params().at("/shard_groups/0");
         if (group.path("primary").asString().equals(node.uri())) return "primary";
         return group.path("replicas").valueStream()
@@ -101,18 +107,18 @@ final class ReplicatedGroup implements AutoCloseable {
     }
 
     /** Until it is in one of them. */
-    void awaitState(Node node, String... states) {
+    public void awaitState(Node node, String... states) {
         await(node.name() + " is " + String.join(" or ", states)).atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> List.of(states).contains(state(node)));
     }
 
     /** How often {@code sg0} got a new primary epoch for that cause, as the coordinator's metrics have it. */
-    long promotions(String cause) throws IOException {
+    public long promotions(String cause) throws IOException {
         return Math.round(figure("lynse_promotions_total{cause=\"" + cause + "\",group=\"sg0\"}"));
     }
 
     /** As the coordinator's metrics have it. @param series its name and labels */
-    double figure(String series) throws IOException {
+    public double figure(String series) throws IOException {
         return api().get("/metrics").orFail("/metrics").text().lines()
                 .filter(line -> line.startsWith(series + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
@@ -120,19 +126,19 @@ final class ReplicatedGroup implements AutoCloseable {
     }
 
     /** A collection of two dimensions whose rows lie in both groups. */
-    Map<String, ?> collection(String name) {
+    public Map<String, ?> collection(String name) {
         Map<String, ?> collection = Map.of("database_name", "db", "collection_name", name);
         await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "db")).status() == 200
-                && api().post("/required_collection", QuickLocalClusterE2E.with(collection, Map.of("dim", 2))).status() == 200);
+                && api().post("/required_collection", RequestBodies.merge(collection, Map.of("dim", 2))).status() == 200);
         return collection;
     }
 
-    long count(Map<String, ?> collection) throws IOException {
+    public long count(Map<String, ?> collection) throws IOException {
         return api().post("/collection_shape", collection).orFail("shape").params().path("shape").path(0).asLong();
     }
 
     /** Until all members have the same rows of it, byte by byte. Its ids are integers. */
-    void awaitSameRows(Map<String, ?> collection) {
+    public void awaitSameRows(Map<String, ?> collection) {
         String all = "/head_binary?database_name=%s&collection_name=%s&n=%d".formatted(collection.get("database_name"), collection.get("collection_name"), ALL_ROWS);
         await("the members have the same rows").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             byte[] expected = members.getFirst().api().get(all).orFail("head").body();

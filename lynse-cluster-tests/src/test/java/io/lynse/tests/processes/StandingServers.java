@@ -1,6 +1,9 @@
 package io.lynse.tests.processes;
 
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.lynse.tests.released;
 
+import io.lynse.tests.inprocess.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,10 @@ package io.lynse.tests.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.tests.inprocess.RealNode;
+
 import io.lynse.model.Lsn;
-import io.lynse.tests.processes.FreePorts;
+import io.lynse.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

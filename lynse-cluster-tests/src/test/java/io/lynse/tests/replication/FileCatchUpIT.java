@@ -3,6 +3,8 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.RealNode;
+
 import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ReplicaState;
@@ -15,7 +17,7 @@ import io.lynse.shard.snapshot.CatchUpProgress.Phase;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.tests.processes.AlteredFile;
-import io.lynse.tests.processes.FreePorts;
+import io.lynse.testkit.process.FreePorts;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.EntryType;
 import java.io.IOException;

@@ -22,6 +22,7 @@ import io.lynse.model.field.FieldBlock;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.storage.entry.Applied;
+import io.lynse.tests.inprocess.RealNode;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.RealNode;
+
 import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -17,7 +19,7 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.storage.entry.Applied;
 import io.lynse.tests.docs.Troubleshooting;
-import io.lynse.tests.processes.FreePorts;
+import io.lynse.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.RealNode;
+
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
@@ -15,9 +17,9 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Lsn;
 import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.shard.grpc.OwnerCalls;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
 import io.lynse.tests.docs.Troubleshooting;
-import io.lynse.tests.processes.FreePorts;
+import io.lynse.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

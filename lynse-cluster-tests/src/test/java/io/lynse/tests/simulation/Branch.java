@@ -19,7 +19,7 @@ final class Branch {
     private final Epoch since;
     private final long inherited;
     private final List<SimEntry> committed = new ArrayList<>();
-    private final Rows rows = new Rows();
+    private final SimRows rows = new SimRows();
     private final Map<Integer, TreeMap<Long, Long>> versions = new HashMap<>(); // key -> LSN -> value; DELETED: none
     private final Set<Long> written = new HashSet<>(); // values, each of one request
 
@@ -43,7 +43,7 @@ final class Branch {
         return committed.size();
     }
 
-    Rows rows() {
+    SimRows rows() {
         return rows;
     }
 

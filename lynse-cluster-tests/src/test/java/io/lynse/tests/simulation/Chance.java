@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 import java.util.SplittableRandom;
 
 /** A source of chance of its own: what one part of the world draws does not change what another one gets. */
-final class Chance {
+public final class Chance {
 
     private final SplittableRandom random;
 
@@ -13,19 +13,19 @@ final class Chance {
     }
 
     /** Uniform in {@code [from, to)}. */
-    long between(long from, long to) {
+    public long between(long from, long to) {
         return from >= to ? from : random.nextLong(from, to);
     }
 
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
-    boolean of(double probability) {
+    public boolean of(double probability) {
         return probability > 0 && random.nextDouble() < probability;
     }
 
-    double fraction() {
+    public double fraction() {
         return random.nextDouble();
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 /** What must hold of damaged copies and of those that only seem to be. */
 final class DamageChecks {
 
-    private final Map<Long, Rows.Sum> right = new HashMap<>(); // by LSN of a checksum entry
+    private final Map<Long, SimRows.Sum> right = new HashMap<>(); // by LSN of a checksum entry
     private final Set<Long> differed = new HashSet<>(); // LSNs at which some member had another state
     private final Set<MemberImage> ruined = new HashSet<>();
     private final Map<String, Set<MemberImage>> told = new HashMap<>(); // by primary: who has said that its copy is damaged, and nothing else since
@@ -28,7 +28,7 @@ final class DamageChecks {
     }
 
     /** The state that the committed entries make, at a checksum entry. */
-    void committed(long lsn, Rows rows) {
+    void committed(long lsn, SimRows rows) {
         right.put(lsn, rows.sum());
     }
 
@@ -38,7 +38,7 @@ final class DamageChecks {
     }
 
     /** A member sums its state up. */
-    void sums(SimNode node, long lsn, Rows.Sum sum) {
+    void sums(SimNode node, long lsn, SimRows.Sum sum) {
         boolean isRight = sum.equals(right.get(lsn));
         if (!isRight) differed.add(lsn);
         foundInTime.sums(node, lsn, isRight);

@@ -233,7 +233,7 @@ final class Ghost {
     /** When all is healed and quiet. @return whether a row that no hash betrays is wrong in every copy: it was copied before anybody could know */
     boolean equalEverywhere(List<SimNode> nodes) {
         Branch branch = newest();
-        Rows one = nodes.getFirst().rows();
+        SimRows one = nodes.getFirst().rows();
         for (SimNode node : nodes) {
             if (node.rows().showsDamage() || !node.rows().sameDamage(one)) throw new Violation("damage heals", node.address + ": " + node.rows());
             if (node.applied() != branch.size() || !node.rows().sameValues(branch.rows())) {

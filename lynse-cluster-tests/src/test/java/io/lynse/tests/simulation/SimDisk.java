@@ -16,10 +16,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What one node keeps. A crash loses what was not forced; a wipe loses all; and there may be copies. */
-final class SimDisk {
+public final class SimDisk {
 
-    final NodeId node;
-    Standing standing = Standing.NEW;
+    public final NodeId node;
+    public Standing standing = Standing.NEW;
 
     private long held; // by the disk that this one is an older copy of
     private boolean rolledBack;
@@ -30,7 +30,7 @@ final class SimDisk {
     private long durable;
     private long cuts; // forces asked for before a cut do not count after it
 
-    private Rows checkpoint = new Rows();
+    private SimRows checkpoint = new SimRows();
     private long checkpointLsn;
 
     private @Nullable GivenUp givenUp;
@@ -43,11 +43,11 @@ final class SimDisk {
         this.node = node;
     }
 
-    long last() {
+    public long last() {
         return entries.size();
     }
 
-    long durable() {
+    public long durable() {
         return durable;
     }
 
@@ -59,11 +59,11 @@ final class SimDisk {
         return cuts;
     }
 
-    long checkpointLsn() {
+    public long checkpointLsn() {
         return checkpointLsn;
     }
 
-    SimEntry entry(long lsn) {
+    public SimEntry entry(long lsn) {
         return entries.get((int) lsn - 1);
     }
 
@@ -86,7 +86,7 @@ final class SimDisk {
         reconciled = true;
     }
 
-    void checkpoint(Rows rows, long lsn) {
+    void checkpoint(SimRows rows, long lsn) {
         checkpoint = rows.copy();
         checkpointLsn = lsn;
     }
@@ -175,7 +175,7 @@ final class SimDisk {
         entries.clear();
         first = 1;
         durable = 0;
-        checkpoint = new Rows();
+        checkpoint = new SimRows();
         checkpointLsn = 0;
         givenUp = new GivenUp(CopyState.LOST, "the log is damaged");
         damaged = true;
@@ -207,11 +207,11 @@ final class SimDisk {
         checkpoint.results().clear();
     }
 
-    Rows rowsAtCheckpoint() {
+    SimRows rowsAtCheckpoint() {
         return checkpoint.copy();
     }
 
-    MemberLog.Found found() {
+    public MemberLog.Found found() {
         var ends = new ArrayList<EpochEnd>();
         for (int i = 0; i < entries.size(); i++) {
             Epoch epoch = entries.get(i).epoch();

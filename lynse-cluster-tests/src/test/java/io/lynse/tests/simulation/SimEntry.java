@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writeId of a checksum entry: one that no client has
  */
-record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) {
+public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) {
 
     enum Kind { ADD, PUT, DELETE, CHECKSUM }
 
@@ -21,7 +21,7 @@ record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) {
     record Change(Kind kind, int key, long value) implements Payload {}
 
     /** @param done whether the condition held; a refusal is an outcome, too */
-    record Done(boolean done) implements Outcome {}
+    public record Done(boolean done) implements Outcome {}
 
     static SimEntry checksum(Epoch epoch, long lsn) {
         return new SimEntry(epoch, new WriteId(0, lsn), SUM_UP, 1);

@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A shard group: its nodes, and what must hold of it. */
-final class SimGroup {
+public final class SimGroup {
 
-    final ShardGroupId id;
+    public final ShardGroupId id;
     final DamageChecks damage;
     final Ghost ghost;
     final List<SimNode> nodes = new ArrayList<>();

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** One to three metadata owners as one linearizable register that answers late, or not, whether or not it did what it was asked. */
-final class SimMetadata {
+public final class SimMetadata {
 
     /** What a caller learns. */
-    sealed interface Reply {
+    public sealed interface Reply {
         record Answered(Decision decision, ClusterImage after) implements Reply {}
 
         /** Not done: there are not owners enough. */
@@ -38,7 +38,7 @@ final class SimMetadata {
     private long slowest = 12 * World.MILLI;
 
     /** @param changed runs after every record; {@code forced} at every forced promotion, before */
-    SimMetadata(World world, PlantedBug bug, ClusterImage initial, Runnable changed, Consumer<MetadataRecord.PrimaryPromoted> forced) {
+    public SimMetadata(World world, PlantedBug bug, ClusterImage initial, Runnable changed, Consumer<MetadataRecord.PrimaryPromoted> forced) {
         this.world = world;
         chance = world.chance("metadata");
         this.bug = bug;
@@ -48,7 +48,7 @@ final class SimMetadata {
         owners = 1 + chance.below(3);
     }
 
-    ClusterImage image() {
+    public ClusterImage image() {
         return image;
     }
 
@@ -72,16 +72,16 @@ final class SimMetadata {
     }
 
     /** @param share of requests whose caller never learns what became of them */
-    void setUnknown(double share) {
+    public void setUnknown(double share) {
         this.unknown = share;
     }
 
     /** The watcher gets every image, late. It filters what it does not reach. */
-    void watch(Consumer<ClusterImage> watcher) {
+    public void watch(Consumer<ClusterImage> watcher) {
         watchers.add(watcher);
     }
 
-    void propose(Command command, Consumer<Reply> reply) {
+    public void propose(Command command, Consumer<Reply> reply) {
         long there = chance.between(World.MILLI, slowest);
         boolean lost = chance.of(unknown);
         // A lost request may have been carried out, or will be, when nobody waits for it any more.
@@ -103,7 +103,7 @@ final class SimMetadata {
     }
 
     /** A linearizable read. */
-    void read(Consumer<Reply> reply) {
+    public void read(Consumer<Reply> reply) {
         world.after(chance.between(World.MILLI, 8 * World.MILLI), () -> {
             boolean lost = chance.of(unknown);
             ClusterImage read = image;

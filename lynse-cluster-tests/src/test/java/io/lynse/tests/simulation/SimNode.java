@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with a disk, a clock and an address, and on it one process after the other. What is sent to it while none runs is lost. */
-final class SimNode {
+public final class SimNode {
 
     /**
      * What a request to this node ends with.
@@ -33,8 +33,8 @@ final class SimNode {
         }
     }
 
-    final SimGroup group;
-    final String address;
+    public final SimGroup group;
+    public final String address;
     final String uri;
     private final Simulation simulation;
     private final World world;
@@ -42,7 +42,7 @@ final class SimNode {
     final SimClock clock;
     final Chance chance;
 
-    SimDisk disk;
+    public SimDisk disk;
     private @Nullable SimProcess process;
     private int identities;
     private int starts;
@@ -72,21 +72,21 @@ final class SimNode {
         return process != null;
     }
 
-    MemberImage identity() {
+    public MemberImage identity() {
         return new MemberImage(uri, disk.node);
     }
 
-    MemberCore.@Nullable ActiveMembers leading() {
+    public MemberCore.@Nullable ActiveMembers leading() {
         return process == null ? null : process.leading();
     }
 
     /** @throws NullPointerException if it does not run */
-    long applied() {
+    public long applied() {
         return running().applied();
     }
 
     /** @throws NullPointerException if it does not run */
-    Rows rows() {
+    SimRows rows() {
         return running().rows();
     }
 
@@ -230,16 +230,16 @@ final class SimNode {
 
     // ---- for planted bugs, around the core
 
-    void applyUpTo(long lsn) {
+    public void applyUpTo(long lsn) {
         running().applyUpTo(lsn);
     }
 
-    void answer(long request, Answer answer) {
+    public void answer(long request, Answer answer) {
         running().answer(request, answer);
     }
 
     /** The log loses what follows, and the process begins anew with the rest. */
-    void cut(long keep) {
+    public void cut(long keep) {
         disk.truncateFrom(Math.max(keep, disk.checkpointLsn()) + 1);
         group.checkActive();
         crash();
@@ -247,7 +247,7 @@ final class SimNode {
     }
 
     /** Installs what was fetched, whatever for, and the process begins anew with it. */
-    void installFetched() {
+    public void installFetched() {
         running().install();
         crash();
         start();

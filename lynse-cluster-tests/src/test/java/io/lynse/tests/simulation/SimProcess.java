@@ -39,7 +39,7 @@ final class SimProcess {
     private final MemberCore core;
     private final LogShipping shipping;
 
-    private Rows rows;
+    private SimRows rows;
     private long applied;
     private long applyTo;
     private boolean applying;
@@ -70,7 +70,7 @@ final class SimProcess {
         return applied;
     }
 
-    Rows rows() {
+    SimRows rows() {
         return rows;
     }
 
@@ -330,7 +330,7 @@ final class SimProcess {
     private void sumUp() {
         SimDisk summing = node.disk;
         var lsn = new Lsn(applied);
-        Rows.Sum sum = rows.sum();
+        SimRows.Sum sum = rows.sum();
         if (node.group.ghost.isOnNewest(node.disk, applied)) node.group.damage.sums(node, lsn.value(), sum);
         later(chance.between(World.MILLI, 20 * World.MILLI), () -> {
             if (node.disk == summing) handle(new Event.Summed(lsn, simulation.bug.sumsLate(node) ? rows.sum() : sum));

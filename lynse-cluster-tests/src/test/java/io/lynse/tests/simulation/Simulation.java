@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One run: shard groups of two and three, coordinators, metadata, clients, and faults until the time is over; then peace, and a last look. */
-final class Simulation {
+public final class Simulation {
 
     /** @param hash of the trace */
     record Outcome(long hash, World.Counts counts, int acknowledged) {}
@@ -30,9 +30,9 @@ final class Simulation {
     private static final long REPLACED_SILENT = 3 * World.SECOND;
 
     final World world;
-    final Network network;
+    final SimNetwork network;
     final SimMetadata metadata;
-    final Damage damage;
+    final CorruptionFaults damage;
     final PlantedBug bug;
     final double trims;
     final Durability durability;
@@ -71,7 +71,7 @@ final class Simulation {
     private Simulation(long seed, PlantedBug bug, boolean prints, Function<Chance, Shape> shapes) {
         world = new World(seed, prints);
         this.bug = bug;
-        network = new Network(world);
+        network = new SimNetwork(world);
         crashes = world.chance("crashes amid effects");
         ends = world.chance("end");
         Chance chance = world.chance("simulation");
@@ -90,7 +90,7 @@ final class Simulation {
         int keys = 3 + chance.below(10);
         for (int i = 0; i < 5; i++) clients.add(new SimClient(this, i + 1, keys));
         faults = new Faults(this, List.copyOf(nodes.values()), coordinators);
-        damage = new Damage(this, List.copyOf(nodes.values()));
+        damage = new CorruptionFaults(this, List.copyOf(nodes.values()));
     }
 
     private ReplicationSettings settings(int applyLagMax) {
@@ -104,7 +104,7 @@ final class Simulation {
     }
 
     /** @throws Violation if a rule was broken */
-    static Outcome run(long seed, PlantedBug bug, boolean prints) {
+    public static Outcome run(long seed, PlantedBug bug, boolean prints) {
         var simulation = new Simulation(seed, bug, prints, Shape::random);
         simulation.run();
         return new Outcome(simulation.world.hash(), simulation.world.counts, simulation.groups.stream().mapToInt(group -> group.ghost.acknowledgedCount()).sum());

@@ -1,9 +1,9 @@
 package io.lynse.tests.simulation;
 
 /** A rule was broken. */
-final class Violation extends RuntimeException {
+public final class Violation extends RuntimeException {
 
-    Violation(String rule, String what) {
+    public Violation(String rule, String what) {
         super(rule + ": " + what);
     }
 }

@@ -4,10 +4,10 @@ import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
 /** Virtual time, the origin of all chance, and the trace of one run. */
-final class World {
+public final class World {
 
-    static final long MILLI = 1_000_000;
-    static final long SECOND = 1_000 * MILLI;
+    public static final long MILLI = 1_000_000;
+    public static final long SECOND = 1_000 * MILLI;
 
     private record Task(long at, long order, Runnable work) {}
 
@@ -18,14 +18,14 @@ final class World {
     private long order;
     private long hash = 0xcbf29ce484222325L;
 
-    final Counts counts = new Counts();
+    public final Counts counts = new Counts();
 
     /** What happened how often, for the distribution that is printed. */
-    static final class Counts {
+    public static final class Counts {
         long events;
-        long messages;
-        long operations;
-        long faults;
+        public long messages;
+        public long operations;
+        public long faults;
         long promotions;
         long writesOverGroups;
         long partialWrites; // of them
@@ -48,21 +48,21 @@ final class World {
     }
 
     /** @param prints whether every line of the trace goes to standard output */
-    World(long seed, boolean prints) {
+    public World(long seed, boolean prints) {
         this.seed = seed;
         this.prints = prints;
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
-    void after(long delay, Runnable work) {
+    public void after(long delay, Runnable work) {
         tasks.add(new Task(now + Math.max(0, delay), order++, work));
     }
 
     /** Runs until then, or until nothing is left to do. */
-    void runUntil(long end) {
+    public void runUntil(long end) {
         while (!tasks.isEmpty() && tasks.peek().at <= end) {
             Task task = tasks.remove();
             now = task.at;
@@ -73,7 +73,7 @@ final class World {
     }
 
     /** The stream of chance of one part of this world. */
-    Chance chance(String whose) {
+    public Chance chance(String whose) {
         return new Chance(seed, whose);
     }
 

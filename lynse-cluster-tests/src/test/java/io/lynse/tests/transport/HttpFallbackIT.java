@@ -3,8 +3,8 @@ package io.lynse.tests.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.linearizability.Link.Cut;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class HttpFallbackIT {
         await().atMost(LONG).until(() -> cluster.api.post("/required_collection", with("dim", 2)).status() == 200);
         awaitActiveReplica();
         JsonNode before = cluster.info().at("/shard_groups/0");
-        Answer first = keyed("before");
+        ApiResponse first = keyed("before");
         int added;
         try (var clients = new SixKinds(cluster.api, rows)) {
             goesOn(clients, "grpc");
@@ -64,7 +64,7 @@ class HttpFallbackIT {
                 Troubleshooting.assertTold("Data RPC is not used", cluster.info().path("degraded_reasons").toString());
                 assertThat(cluster.api.get("/metrics").text()).contains("lynse_node_transport{group=\"sg0\",node=\"" + cluster.primaryUri() + "\",transport=\"http\"} 1.0");
             });
-            Answer second = keyed("meanwhile");
+            ApiResponse second = keyed("meanwhile");
 
             cluster.grpc.heal(how);
             goesOn(clients, "grpc");
@@ -125,7 +125,7 @@ class HttpFallbackIT {
         return await().atMost(LONG).until(cluster::transport, now -> !now.isEmpty());
     }
 
-    private Answer keyed(String key) throws IOException {
+    private ApiResponse keyed(String key) throws IOException {
         Map<String, Object> row = with("ids", List.of(key));
         row.put("vectors", List.of(List.of(3, 3)));
         return cluster.api.send("POST", "/add", Map.of("Content-Type", "application/json", "Idempotency-Key", key), Api.JSON.writeValueAsBytes(row)).orFail("an add under a key");

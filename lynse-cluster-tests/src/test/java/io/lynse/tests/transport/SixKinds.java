@@ -1,7 +1,7 @@
 package io.lynse.tests.transport;
 
-import io.lynse.tests.Answer;
-import io.lynse.tests.Api;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ final class SixKinds implements AutoCloseable {
                 var body = new HashMap<String, Object>(collection);
                 body.putAll(request.body(time));
                 try {
-                    Answer answer = api.post(path, body);
+                    ApiResponse answer = api.post(path, body);
                     if (answer.status() == 200) count.incrementAndGet();
                     else failures.add(path + ": " + answer);
                 } catch (IOException broken) {

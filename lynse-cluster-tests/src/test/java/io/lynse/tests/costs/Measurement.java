@@ -1,0 +1,62 @@
+package io.lynse.tests.costs;
+
+import java.util.Locale;
+
+/**
+ * Something that was measured, and what was promised of it.
+ *
+ * @param unit behind the number; may be empty
+ */
+record Measurement(String what, double value, String unit, Bar bar) {
+
+    /** What the value is held against. */
+    sealed interface Bar {
+        record AtLeast(double least) implements Bar {}
+
+        record AtMost(double most) implements Bar {}
+
+        /** Nothing was promised: it explains the others. */
+        record None() implements Bar {}
+    }
+
+    static Measurement atLeast(double least, String what, double value, String unit) {
+        return new Measurement(what, value, unit, new Bar.AtLeast(least));
+    }
+
+    static Measurement atMost(double most, String what, double value, String unit) {
+        return new Measurement(what, value, unit, new Bar.AtMost(most));
+    }
+
+    static Measurement told(String what, double value, String unit) {
+        return new Measurement(what, value, unit, new Bar.None());
+    }
+
+    boolean isJudged() {
+        return !(bar instanceof Bar.None);
+    }
+
+    /** What is no number passes nothing. */
+    boolean passes() {
+        return switch (bar) {
+            case Bar.AtLeast(double least) -> value >= least;
+            case Bar.AtMost(double most) -> value <= most;
+            case Bar.None() -> true;
+        };
+    }
+
+    /** As a line of the table in the documents. */
+    @Override
+    public String toString() {
+        String promised = switch (bar) {
+            case Bar.AtLeast(double least) -> "at least " + number(least);
+            case Bar.AtMost(double most) -> "at most " + number(most);
+            case Bar.None() -> "";
+        };
+        return "| %s | %s%s | %s%s |".formatted(what, number(value), unit.isEmpty() ? "" : " " + unit, promised, passes() ? "" : ": FAILED");
+    }
+
+    private static String number(double value) {
+        if (value == Math.rint(value) || Math.abs(value) >= 100) return String.format(Locale.ROOT, "%,.0f", value);
+        return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.2f" : "%.1f", value);
+    }
+}

@@ -1,0 +1,220 @@
+package io.lynse.tests.inprocess;
+
+import io.grpc.ManagedChannel;
+import io.lynse.engine.Engine;
+import io.lynse.engine.EngineSettings;
+import io.lynse.engine.ParsedEntry;
+import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.tls.Tls;
+import io.lynse.memory.RequestMemory;
+import io.lynse.metadata.MemberImage;
+import io.lynse.model.CollectionId;
+import io.lynse.model.Deadline;
+import io.lynse.model.GrpcPort;
+import io.lynse.model.HybridClock;
+import io.lynse.model.NodeId;
+import io.lynse.model.RowSelection;
+import io.lynse.shard.grpc.Credentials;
+import io.lynse.shard.grpc.FileCalls;
+import io.lynse.shard.grpc.GrpcServer;
+import io.lynse.shard.grpc.GrpcSettings;
+import io.lynse.shard.grpc.NodeChannels;
+import io.lynse.shard.grpc.PeerCalls;
+import io.lynse.shard.membership.Fence;
+import io.lynse.shard.membership.GroupView;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.owner.MetadataOwner;
+import io.lynse.shard.owner.OwnerSettings;
+import io.lynse.shard.replica.GroupMetadata;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.replica.Refill;
+import io.lynse.shard.replication.Event.Consistency;
+import io.lynse.shard.replication.MemberReport;
+import io.lynse.shard.snapshot.CatchUp;
+import io.lynse.shard.snapshot.CatchUpProgress;
+import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.storage.entry.Applied;
+import io.lynse.wire.v1.MemberMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
+
+/** A shard node without its HTTP side: it keeps its port and its disk while it is stopped and started. */
+public final class RealNode implements AutoCloseable {
+
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    /** Between two comparisons of the members' rows: often, so that every test would notice members that differ. */
+    private static final Duration SUMS = Duration.ofSeconds(1);
+
+    public final String uri;
+    public CatchUpSettings gives = CatchUpSettings.DEFAULT; // from the next start on, as are the keys
+    public ApiKeys keys = ApiKeys.NONE;
+    private final int grpcPort;
+    private final Path directory;
+    private final GroupMetadata metadata;
+    private final UnaryOperator<EngineSettings> engineSettings;
+    private @Nullable Parts parts;
+
+    private record Parts(Engine engine, MemberDriver member, CuttablePeers peers, PeerCalls calls, FileCalls files, MetadataOwner owner, GrpcServer server) {}
+
+    public RealNode(Path directory, int port, GroupMetadata metadata, UnaryOperator<EngineSettings> engineSettings) {
+        this.uri = "http://127.0.0.1:" + port;
+        this.grpcPort = GrpcPort.of(port);
+        this.directory = directory;
+        this.metadata = metadata;
+        this.engineSettings = engineSettings;
+    }
+
+    public void start() {
+        try {
+            Engine engine = Engine.open(engineSettings.apply(EngineSettings.of(directory).withWarmUp(false)));
+            var membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
+            Function<String, ManagedChannel> calling = NodeChannels.bearing(keys.own(), Tls.NONE);
+            var calls = new PeerCalls(calling);
+            var peers = new CuttablePeers(calls);
+            var files = new FileCalls(engine.nodeId(), calling);
+            var refill = new Refill(engine, new CatchUp(engine, CatchUpSettings.DEFAULT), files, new HybridClock(System::currentTimeMillis));
+            MemberDriver member = MemberDriver.start(engine, membership, refill, peers, metadata, MemberDriver.settings(MemberDriver.SETTINGS.replicationTimeout(), SUMS), System::nanoTime);
+            MetadataOwner owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, calling);
+            GrpcServer server = GrpcServer.start(
+                    engine, membership, member, owner, RequestMemory::unbounded, new GrpcSettings(true, grpcPort, null), gives, new Credentials(keys, Tls.NONE), "test",
+                    new InetSocketAddress("127.0.0.1", grpcPort));
+            parts = new Parts(engine, member, peers, calls, files, owner, server);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    public void stop() {
+        Parts running = parts;
+        parts = null;
+        if (running == null) return;
+        running.server.stop(Duration.ZERO);
+        running.member.close();
+        running.calls.close();
+        running.files.close();
+        running.owner.close();
+        running.engine.close();
+    }
+
+    /** Stops as a whole node does whose group has no replica: first another owner of the metadata leads, then calls may end. */
+    public void leave() {
+        running().owner.leaveLead(Duration.ofSeconds(2));
+        endServing(Duration.ofSeconds(5));
+        stop();
+    }
+
+    /** Closes its port, as a node does that is stopped, and lets calls go on for a while. Interrupted: it cuts them off. */
+    public void endServing(Duration patience) {
+        running().server.stop(patience);
+    }
+
+    /** Whether nobody listens at its port. */
+    public boolean refuses() {
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), grpcPort)) {
+            return false;
+        } catch (IOException refused) {
+            return true;
+        }
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Of a node that is stopped. */
+    public void saveTo(Path copy) {
+        copy(directory, copy);
+    }
+
+    /** Somebody puts an earlier copy of its directory in its place, while it is stopped. */
+    public void restoreFrom(Path copy) {
+        try {
+            FileSystemUtils.deleteRecursively(directory);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        copy(copy, directory);
+    }
+
+    private static void copy(Path from, Path to) {
+        try {
+            FileSystemUtils.copyRecursively(from, to);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    public CatchUpProgress catchUp() {
+        return running().member.catchUp();
+    }
+
+    public boolean isUp() {
+        return parts != null;
+    }
+
+    private Parts running() {
+        return Objects.requireNonNull(parts, uri + " does not run");
+    }
+
+    public Engine engine() {
+        return running().engine;
+    }
+
+    public NodeId id() {
+        return engine().nodeId();
+    }
+
+    public MemberImage identity() {
+        return new MemberImage(uri, id());
+    }
+
+    /** Loses what this node tells that one from now on. */
+    public void cutTowards(RealNode other, boolean is) {
+        running().peers.cut(other.uri, is);
+    }
+
+    /** What is told to that one is another message from now on. */
+    public void alterTowards(RealNode other, UnaryOperator<MemberMessage> alteration) {
+        running().peers.alter(other.uri, alteration);
+    }
+
+    /** As an operator has a replica's copy rebuilt. */
+    public void giveUpCopy(Fence fence) {
+        running().member.giveUpCopy(fence, Deadline.after(LONG));
+    }
+
+    public MemberReport see(@Nullable GroupView view) {
+        return running().member.see(view, uri, Deadline.after(LONG)).report();
+    }
+
+    public CompletableFuture<Applied> write(Fence fence, ParsedEntry entry) {
+        return running().member.write(fence, entry, RequestMemory.unbounded(), Deadline.after(LONG));
+    }
+
+    /** Waits until it may be read. */
+    public void read(Fence fence, Consistency consistency) {
+        running().member.read(fence, consistency, Deadline.after(LONG));
+    }
+
+    public List<String> ids(CollectionId collection) {
+        return engine().read(collection, new RowSelection.Head(100_000), false, false).ids().toList().stream().map(Object::toString).toList();
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}

@@ -1,0 +1,115 @@
+package io.lynse.tests.inprocess;
+
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.http.app.ServeOptions;
+import io.lynse.http.tls.Tls;
+import io.lynse.model.GrpcPort;
+import io.lynse.shard.app.ShardNode;
+import io.lynse.shard.grpc.NodeChannels;
+import io.lynse.shard.grpc.OwnerCalls;
+import io.lynse.testkit.process.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
+
+/** Shard nodes in this JVM, each with its port and its disk, that can be stopped and started again. */
+public final class ShardNodes implements AutoCloseable {
+
+    private final Path folder;
+    private final boolean http;
+    private final List<NodeAddress> addresses = new ArrayList<>();
+    private final Map<Integer, Runnable> running = new TreeMap<>(); // with what stops each
+    private volatile boolean closing;
+
+    /** Whole ones. */
+    public ShardNodes(Path folder, int count) {
+        this(folder, count, true);
+    }
+
+    private ShardNodes(Path folder, int count, boolean http) {
+        this.folder = folder;
+        this.http = http;
+        for (int port : FreePorts.find(count)) addresses.add(new NodeAddress("127.0.0.1", port));
+        for (int i = 0; i < count; i++) start(i);
+    }
+
+    /** Without HTTP and Spring, which are most of what a start costs: for groups without replicas, and tests that ask by gRPC alone. */
+    public static ShardNodes withoutHttp(Path folder, int count) {
+        return new ShardNodes(folder, count, false);
+    }
+
+    public List<NodeAddress> addresses() {
+        return addresses;
+    }
+
+    public void start(int node) {
+        running.put(node, http ? startWhole(node, Map.of()) : startWithoutHttp(node));
+    }
+
+    /** A whole one. @param settings beside the usual ones */
+    public void start(int node, Map<String, ?> settings) {
+        running.put(node, startWhole(node, settings));
+    }
+
+    private Runnable startWhole(int node, Map<String, ?> settings) {
+        int port = addresses.get(node).httpPort();
+        var all = new HashMap<String, Object>(settings);
+        all.putAll(Map.of(
+                "lynse.data-dir", directory(node).toString(), "server.port", port, "server.address", "127.0.0.1",
+                "lynse.grpc.port", GrpcPort.of(port), "lynse.warm-up", false));
+        ConfigurableApplicationContext context = new ServeOptions().application(ShardNode.class, all).run();
+        return context::close;
+    }
+
+    /** @return ends it: while others go on, it lets one of them lead the metadata first */
+    private Runnable startWithoutHttp(int node) {
+        var metadata = new OwnerCalls(NodeChannels.bearing(null, Tls.NONE));
+        var started = new RealNode(directory(node), addresses.get(node).httpPort(), metadata, UnaryOperator.identity());
+        started.start();
+        return () -> {
+            if (closing) started.close();
+            else started.leave();
+            metadata.close();
+        };
+    }
+
+    public void stop(int node) {
+        Runnable stop = running.remove(node);
+        if (stop != null) stop.run();
+    }
+
+    /** A node's disk is lost while it is down. */
+    public void wipe(int node) throws IOException {
+        FileSystemUtils.deleteRecursively(directory(node));
+    }
+
+    /** What a node that is down keeps of the cluster's metadata. */
+    public Path metadata(int node) {
+        return directory(node).resolve("metadata");
+    }
+
+    public Path directory(int node) {
+        return folder.resolve("node" + node);
+    }
+
+    @Override
+    public void close() {
+        closing = true;
+        inParallel(running.values());
+        running.clear();
+    }
+
+    /** Each Raft server takes up to a second to close. */
+    private static void inParallel(Collection<Runnable> stops) {
+        CompletableFuture.allOf(stops.stream().map(stop -> CompletableFuture.runAsync(stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
+    }
+}

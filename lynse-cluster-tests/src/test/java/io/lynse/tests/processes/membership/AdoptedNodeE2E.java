@@ -1,0 +1,97 @@
+package io.lynse.tests.processes.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.testkit.process.LynseProcess;
+import io.lynse.testkit.process.Repository;
+import io.lynse.tests.processes.StandingServers;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.testkit.http.Api;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+
+/** {@code bin/lynse cluster adopt}: what a node held that ran by itself is found in the cluster. */
+@ExtendWith(StandingServers.class)
+class AdoptedNodeE2E {
+
+    private static final int ROWS = 2_500; // more than one batch
+    private static final Map<String, Object> PACKAGES = Map.of("database_name", "grown", "collection_name", "packages");
+    private static final Map<String, Object> EMPTY = Map.of("database_name", "grown", "collection_name", "not-used-yet");
+
+    private final Api node;
+    private final Api cluster;
+
+    AdoptedNodeE2E(StandingServers.StandingNode node, StandingServers.StandingCluster cluster) {
+        this.node = node.api();
+        this.cluster = cluster.api();
+    }
+
+    @AfterEach
+    void leaveNothing() throws IOException {
+        for (Api each : List.of(node, cluster)) each.decided("/delete_database", Map.of("database_name", "grown"));
+    }
+
+    @Test
+    void rowsFieldsAndIndexAreTakenOverAndWhatIsNewerThereStays() throws IOException {
+        fill(node);
+        assertThat(adopt()).contains("grown/packages: " + String.format("%,d", ROWS) + " rows copied, 0 were there, 1 marked as deleted were left out", "grown/not-used-yet: 0 rows copied");
+        List<Object> some = List.of(0, ROWS - 2, "named");
+        assertThat(rows(cluster, some)).isEqualTo(rows(node, some));
+        assertThat(cluster.call("/collection_shape", PACKAGES).at("/shape")).isEqualTo(Api.JSON.readTree("[" + ROWS + ",2]"));
+        assertThat(cluster.call("/is_id_exists", with(Map.of("id", "gone"))).path("is_id_exists").asBoolean()).isFalse();
+        assertThat(cluster.call("/index_mode", PACKAGES).path("index_mode").asString()).isEqualTo("FLAT-L2");
+        JsonNode config = cluster.call("/get_collection_config", PACKAGES).path("config");
+        assertThat(List.of(config.path("dtypes").asString(), config.path("description").asString())).containsExactly("float16", "of a laptop");
+        assertThat(cluster.call("/is_collection_exists", EMPTY).path("exists").asBoolean()).isTrue();
+
+        cluster.call("/upsert", with(Map.of("ids", List.of(7), "vectors", List.of(List.of(0.5, 0.5)), "fields", List.of(Map.of("newer", true)))));
+        cluster.call("/delete", with(Map.of("ids", List.of(8))));
+        node.call("/add", with(Map.of("ids", List.of("late"), "vectors", List.of(List.of(9, 9)))));
+        assertThat(adopt()).contains("grown/packages: 1 rows copied, " + String.format("%,d", ROWS) + " were there");
+        assertThat(rows(cluster, List.of(7)).at("/2/0/newer").asBoolean()).isTrue();
+        assertThat(cluster.call("/list_deleted_ids", PACKAGES).path("ids").toString()).isEqualTo("[8]");
+    }
+
+    private static void fill(Api api) throws IOException {
+        api.call("/create_database", Map.of("database_name", "grown"));
+        api.call("/required_collection", EMPTY);
+        api.call("/required_collection", with(Map.of("dim", 2, "dtypes", "float16", "description", "of a laptop")));
+        var ids = new ArrayList<Object>();
+        var vectors = new ArrayList<List<Double>>();
+        var fields = new ArrayList<Map<String, Object>>();
+        for (int row = 0; row < ROWS - 1; row++) {
+            ids.add(row);
+            vectors.add(List.of(row / 64.0, 0.1));
+            fields.add(Map.of("name", "package " + row, "tags", List.of(row, Map.of("nested", true))));
+        }
+        api.call("/add", with(Map.of("ids", ids, "vectors", vectors, "fields", fields)));
+        api.call("/add", with(Map.of("ids", List.of("named", "gone"), "vectors", List.of(List.of(1, 2), List.of(3, 4)))));
+        api.call("/delete", with(Map.of("ids", List.of("gone"))));
+        api.call("/build_index", with(Map.of("index_mode", "FLAT-L2")));
+    }
+
+    /** @return what it printed */
+    private String adopt() throws IOException {
+        Path folder = Repository.freshFolder("adopt");
+        LynseProcess command = LynseProcess.start("adopt", folder, Map.of(), List.of("cluster", "adopt", node.base(), "--url", cluster.base()));
+        assertThat(command.awaitExit()).as(command::output).isZero();
+        return command.output();
+    }
+
+    private static JsonNode rows(Api api, List<?> ids) throws IOException {
+        return api.call("/read_by_only_id", with(Map.of("id", ids))).path("item");
+    }
+
+    private static Map<String, Object> with(Map<String, ?> more) {
+        return RequestBodies.merge(PACKAGES, more);
+    }
+}

@@ -1,0 +1,161 @@
+package io.lynse.tests.processes.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+import io.lynse.tests.processes.ReplicatedGroup;
+import io.lynse.tests.processes.Traffic;
+
+import io.lynse.testkit.http.ApiResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** "Rebuild a Stale Replica" of the operators' guide: a copy of the primary's data directory becomes that of a replica, while clients write. */
+class CopiedDirectoryE2E {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final int ROWS_BEFORE = 200;
+
+    private ReplicatedGroup group;
+    private Map<String, ?> rows;
+
+    @BeforeEach
+    void start() throws IOException {
+        group = new ReplicatedGroup("copied-directory", 2).start();
+        rows = group.collection("rows");
+        group.awaitState(group.member(1), "active");
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    @Tag("long")
+    @Test
+    void aReplicaIsRebuiltFromACopyOfItsPrimaryAndBecomesActiveByItself() throws IOException {
+        Node primary = group.member(0);
+        Node replica = group.member(1);
+        var traffic = new Traffic(group.coordinator(), rows);
+        try (traffic) {
+            awaitRequests(traffic, ROWS_BEFORE);
+            replica.stop();
+            group.awaitState(replica, "stale");
+            snapshot(primary, replica.dataFolder());
+            awaitRequests(traffic, ROWS_BEFORE); // which the copy lacks
+
+            replica.start().awaitReady();
+            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+                assertThat(node(replica).path("state").asString()).isEqualTo("copied_node");
+                assertThat(node(replica).path("reason").asString()).contains(primary.uri(), "--adopt-copy");
+            });
+            assertThat(group.state(replica)).isEqualTo("stale");
+            replica.stop();
+
+            Node adopted = adopting(replica);
+            try (adopted) {
+                adopted.start().awaitReady();
+                group.awaitState(adopted, "active");
+                assertThat(node(adopted).path("node_id").asString()).isNotEqualTo(node(primary).path("node_id").asString());
+                // The flag may stay: the next start finds nothing to adopt.
+                String id = node(adopted).path("node_id").asString();
+                adopted.stop();
+                adopted.start().awaitReady();
+                group.awaitState(adopted, "active");
+                assertThat(node(adopted).path("node_id").asString()).isEqualTo(id);
+                assertThat(adopted.output()).as("the log had all that the copy lacked").doesNotContain("copy replaced by fetched files");
+
+                primary.kill();
+                group.awaitState(adopted, "primary");
+                awaitRequests(traffic, ROWS_BEFORE);
+                traffic.close();
+                assertThat(group.count(rows)).isEqualTo(traffic.requests() / 2);
+            }
+        }
+    }
+
+    /** The owner of the cluster's metadata is the whole of group {@code sg1}. */
+    @Tag("long")
+    @Test
+    void aCopyOfAnOwnerOfTheMetadataKeepsNoneOfIt() throws IOException {
+        Node owner = group.owner();
+        Node copy = Node.shard("copy", FreePorts.find(1).getFirst(), group.folder());
+        snapshot(owner, copy.dataFolder());
+        Map<String, ?> added = Map.of("group", "sg1", "uri", copy.uri());
+        try (copy) {
+            copy.start().awaitReady();
+            ApiResponse refused = group.operate("add-replica", added);
+            assertThat(refused.status()).as("%s", refused).isEqualTo(409);
+            assertThat(refused.error()).contains("a copy of the data directory of " + owner.uri(), "--adopt-copy");
+        }
+        Node adopted = adopting(copy);
+        try (adopted) {
+            adopted.start().awaitReady();
+            group.done("add-replica", added);
+            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> info().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
+            assertThat(Files.list(adopted.dataFolder()).map(file -> file.getFileName().toString())).anyMatch(name -> name.startsWith("metadata.of-"));
+            JsonNode owners = group.api().get("/coordinator_status").orFail("coordinator_status").params();
+            assertThat(owners.toString()).contains(owner.uri()).doesNotContain("copied data directory");
+            group.done("switchover", Map.of("group", "sg1"));
+        }
+    }
+
+    private static Node adopting(Node node) {
+        var environment = new HashMap<>(Node.SHORT_LIVED);
+        environment.put("LYNSE_ADOPT_COPY", "true");
+        return node.in(environment);
+    }
+
+    private static void awaitRequests(Traffic traffic, int more) {
+        int before = traffic.requests();
+        await().atMost(PATIENCE).until(() -> traffic.requests() >= before + more || !traffic.isAlive());
+    }
+
+    private JsonNode info() throws IOException {
+        return group.api().get("/cluster_info?tables=false").orFail("cluster_info").params();
+    }
+
+    private JsonNode node(Node wanted) throws IOException {
+        return info().at("/shard_groups/0/nodes").valueStream().filter(node -> node.path("uri").asString().equals(wanted.uri())).findFirst().orElseThrow();
+    }
+
+    /** As a snapshot of the disk has it: files copied one after the other do not fit together, and such a copy is filled anew. */
+    private static void snapshot(Node node, Path to) throws IOException {
+        node.pause();
+        try {
+            copy(node.dataFolder(), to);
+        } finally {
+            node.resume();
+        }
+    }
+
+    /** As {@code cp -r} does it: what is dropped meanwhile is passed over. */
+    private static void copy(Path from, Path to) throws IOException {
+        Repository.deleteAll(to);
+        Files.createDirectories(to);
+        try (var names = Files.list(from)) {
+            for (Path file : names.toList()) {
+                Path target = to.resolve(file.getFileName());
+                try {
+                    if (Files.isDirectory(file)) copy(file, target);
+                    else Files.copy(file, target);
+                } catch (NoSuchFileException dropped) {
+                    assertThat(file).doesNotExist();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.lynse.tests.processes.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.Node;
+import io.lynse.tests.processes.AlteredFile;
+import io.lynse.tests.processes.ReplicatedGroup;
+import io.lynse.tests.processes.Traffic;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+
+/** A group of two whose primary changes while clients write and read: as an operator asks, because it is stopped, because it is killed, and because its copy is damaged. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class SwitchoverE2E {
+
+    private static final int CLIENTS = 3;
+    private static final int ROUNDS = 3;
+    private static final int WARM_REQUESTS = 500;
+    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final int OLD_ROWS = 20_000;
+    private static final int FIRST_OLD_ROW = 1_000_000; // above those of the traffic
+
+    private ReplicatedGroup group;
+
+    @BeforeAll
+    void start() throws IOException {
+        var environment = new HashMap<>(Node.SHORT_LIVED);
+        environment.put("LYNSE_STOP_WAIT", "60s");
+        group = new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10").start(); // who stands still for a moment is not replaced
+    }
+
+    @AfterAll
+    void stop() {
+        group.close();
+    }
+
+    @Test
+    void anOperatorSwitchesOverAndNoRequestFails() throws IOException {
+        group.awaitState(replica(), "active");
+        underLoad("operator", () -> {
+            for (int round = 0; round < ROUNDS; round++) {
+                Node next = replica();
+                JsonNode done = group.done("switchover", round == 0 ? Map.of("group", "sg0") : Map.of("group", "sg0", "to", next.uri()));
+                assertThat(done.path("primary").asString()).isEqualTo(next.uri());
+                assertThat(done.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
+                group.awaitState(replica(), "active");
+            }
+        });
+        assertThat(group.promotions("switchover")).isGreaterThanOrEqualTo(ROUNDS);
+    }
+
+    /** As a StatefulSet is restarted: the primary is stopped as soon as the replica is ready, which says nothing of what it has missed. */
+    @Test
+    void aPrimaryThatIsStoppedWaitsForItsStaleReplicaHandsOverAndIsActiveAgainWhenItIsBack() throws IOException {
+        underLoad("rolling", () -> {
+            Node old = primary();
+            Node next = replica();
+            group.awaitState(next, "active");
+            next.stop();
+            group.awaitState(next, "stale");
+            next.start().awaitReady();
+            old.stop();
+            group.awaitState(next, "primary");
+            old.start().awaitReady();
+            group.awaitState(old, "active");
+        });
+        assertThat(group.promotions("stopped")).isPositive();
+    }
+
+    @Test
+    void aKilledPrimaryComesBackAsAReplicaAndFollowsItsSuccessorWhenThatIsKilled() throws IOException {
+        underLoad("killed", () -> {
+            for (int round = 0; round < 2; round++) {
+                Node old = primary();
+                Node next = replica();
+                group.awaitState(next, "active");
+                old.kill();
+                group.awaitState(next, "primary");
+                old.start();
+                group.awaitState(old, "active");
+            }
+        });
+        assertThat(group.promotions("silent")).isPositive();
+    }
+
+    /** The very collection that was altered is written and read all the while. */
+    @Test
+    void aPrimaryWhoseFileWasAlteredHandsOverAndIsFilledByItsSuccessor() throws IOException {
+        Map<String, ?> altered = group.collection("altered");
+        List<Integer> ids = IntStream.range(FIRST_OLD_ROW, FIRST_OLD_ROW + OLD_ROWS).boxed().toList();
+        group.api().call("/upsert", RequestBodies.merge(altered, Map.of("ids", ids, "vectors", ids.stream().map(id -> List.of(id, 1)).toList())));
+        Node old = primary();
+        Node next = replica();
+        group.awaitState(next, "active");
+        group.api().call("/checkpoint", altered);
+        int before = old.output().length();
+        var traffic = new Traffic(group.coordinator(), altered);
+        try (traffic) {
+            underLoad("damaged", () -> {
+                await("a file was altered").atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> AlteredFile.largestOf(old.dataFolder().resolve("collections")));
+                group.awaitState(next, "primary");
+                await().atMost(PATIENCE).until(() -> old.output().substring(before).contains("copy replaced by fetched files"));
+                group.awaitState(old, "active");
+            });
+        }
+        assertThat(group.promotions("damaged")).isPositive();
+        assertThat(group.count(altered)).isEqualTo(OLD_ROWS + traffic.requests() / 2);
+        group.awaitSameRows(altered);
+    }
+
+    /** What is acknowledged meanwhile is there at the end. */
+    private void underLoad(String name, ReplicatedGroup.Steps steps) throws IOException {
+        var clients = new ArrayList<Traffic>();
+        var collections = new ArrayList<Map<String, ?>>();
+        for (int i = 0; i < CLIENTS; i++) collections.add(group.collection(name + i));
+        for (Map<String, ?> collection : collections) clients.add(new Traffic(group.coordinator(), collection));
+        try {
+            // Code that has hardly run takes longer than a switchover does.
+            await().atMost(PATIENCE).until(() -> clients.stream().allMatch(client -> client.requests() >= WARM_REQUESTS || !client.isAlive()));
+            steps.run();
+        } finally {
+            for (Traffic client : clients) client.close();
+        }
+        for (int i = 0; i < CLIENTS; i++) assertThat(group.count(collections.get(i))).isEqualTo(clients.get(i).requests() / 2);
+        System.out.printf("%s: %d requests, none failed, the longest waited %s%n", name,
+                clients.stream().mapToInt(Traffic::requests).sum(), List.copyOf(clients).stream().map(Traffic::longest).toList());
+    }
+
+    private Node primary() throws IOException {
+        return group.state(group.member(0)).equals("primary") ? group.member(0) : group.member(1);
+    }
+
+    private Node replica() throws IOException {
+        return group.state(group.member(0)).equals("primary") ? group.member(1) : group.member(0);
+    }
+}

@@ -1,0 +1,189 @@
+package io.lynse.tests.processes.metadata;
+
+import static io.lynse.tests.processes.metadata.Coordinators.awaitLeading;
+import static io.lynse.tests.processes.metadata.Coordinators.awaitRole;
+import static io.lynse.tests.processes.metadata.Coordinators.leads;
+import static io.lynse.tests.processes.metadata.Coordinators.leaseEpoch;
+import static io.lynse.tests.processes.metadata.Coordinators.status;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.Node;
+import io.lynse.tests.processes.Traffic;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The leading coordinator is put to sleep, killed, and stopped; another process takes its name. A lease lasts {@code -Dlynse.lease} seconds
+ * (10: longer than a process may stand still). Prints how long things took; what is asserted leaves room for a machine that does much else.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class CoordinatorsE2E {
+
+    private static final String LEASE_SECS = System.getProperty("lynse.lease", "10");
+    private static final Duration LEASE = Duration.ofMillis((long) (1000 * Double.parseDouble(LEASE_SECS)));
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Map<String, Object> ROWS = Map.of("database_name", "ha", "collection_name", "rows");
+
+    private Coordinators cluster;
+    private Node first;
+    private Node second;
+
+    @BeforeAll
+    void start() throws IOException {
+        cluster = new Coordinators("coordinators", "--coordinator-lease-secs", LEASE_SECS);
+        first = cluster.start("c1", "c1");
+        assertThat(status(first).path("role").asString()).isEqualTo("single");
+        second = cluster.start("c2", "c2");
+        awaitRole(first, "leader");
+        awaitRole(second, "standby");
+    }
+
+    @AfterAll
+    void stop() {
+        if (cluster != null) cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void aStandbyServesDataAndSendsControlRequestsOn() throws IOException {
+        second.api().decided("/create_database", Map.of("database_name", "ha"));
+        second.api().decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
+        second.api().call("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of(1_000_000), "vectors", List.of(List.of(1, 1)))));
+        assertThat(first.api().call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1, 1), "k", 1))).at("/items/ids/0").asInt()).isEqualTo(1_000_000);
+        assertThat(status(second).at("/leader/leader_uri").asString()).isEqualTo(first.uri());
+    }
+
+    @Test
+    @Order(2)
+    void aLeaderThatSleptChangesNothingWhenItWakesUp() throws IOException {
+        long before = leaseEpoch(second);
+        first.pause();
+        // It is asked while it sleeps, and finds that in its ear when it wakes up.
+        CompletableFuture<ApiResponse> late = CompletableFuture.supplyAsync(() -> create(first, "late"));
+        Duration takeover = awaitLeading(second);
+        print("leader paused: led after %d ms of a lease of %d", takeover.toMillis(), LEASE.toMillis());
+        second.api().decided("/create_database", Map.of("database_name", "meanwhile"));
+        JsonNode led = info(second);
+        first.resume();
+        awaitRole(first, "standby");
+        // As any other request it is sent on to the one that leads.
+        assertThat(late.join().status()).as("%s", late.join()).isIn(200, 503);
+        assertThat(leads(second)).isTrue();
+        assertThat(leaseEpoch(second)).isEqualTo(before + 1);
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(info(first).at("/databases")).contains(Api.JSON.getNodeFactory().stringNode("meanwhile")));
+        for (int group = 0; group < 3; group++) {
+            assertThat(info(second).at("/shard_groups/" + group + "/primary_epoch")).isEqualTo(led.at("/shard_groups/" + group + "/primary_epoch"));
+        }
+        await().atMost(PATIENCE).until(() -> first.output().contains("this coordinator leads no more"));
+    }
+
+    /** The one that is left is the one that slept: no other has to be started. */
+    @Test
+    @Order(3)
+    void whenTheLeaderIsKilledAStandbyLeadsAndDataRequestsGoOn() throws IOException {
+        long before = leaseEpoch(second);
+        Duration takeover;
+        Traffic traffic = new Traffic(first, ROWS);
+        try (traffic) {
+            await().atMost(PATIENCE).until(() -> traffic.requests() > 20);
+            second.kill();
+            takeover = awaitLeading(first);
+        }
+        print("leader killed: led after %d ms of a lease of %d; %d data requests, none failed, the longest %d ms",
+                takeover.toMillis(), LEASE.toMillis(), traffic.requests(), traffic.longest().toMillis());
+        assertThat(leaseEpoch(first)).isEqualTo(before + 1);
+        assertThat(traffic.longest()).isLessThan(LEASE);
+        first.api().decided("/create_database", Map.of("database_name", "after_the_kill"));
+        awaitRole(first, "single");
+    }
+
+    @Test
+    @Order(4)
+    void theLastOneEndsWhenItIsTold() {
+        assertThat(first.stop()).as("exit code").isIn(0, 143);
+    }
+
+    @Tag("long")
+    @Test
+    @Order(5)
+    void whenTheLeaderIsStoppedAStandbyLeadsAtOnce() throws IOException {
+        first = cluster.start("c1-again", "c1");
+        awaitLeading(first);
+        second = cluster.start("c2-again", "c2");
+        awaitRole(second, "standby");
+        await().atMost(PATIENCE).until(() -> !status(second).has("warning")); // the killed one of its name may live, for a lease
+        long before = leaseEpoch(second);
+        CompletableFuture<Integer> stopped = CompletableFuture.supplyAsync(first::stop);
+        Duration takeover = awaitLeading(second);
+        print("leader stopped: led after %d ms", takeover.toMillis());
+        assertThat(takeover).isLessThan(LEASE);
+        assertThat(leaseEpoch(second)).isEqualTo(before + 1);
+        assertThat(stopped.join()).isIn(0, 143);
+        awaitRole(second, "single"); // it said that it goes
+    }
+
+    @Tag("long")
+    @Test
+    @Order(6)
+    void aSecondProcessOfOneIdNeverLeads() throws IOException {
+        first = cluster.start("c1-once-more", "c1");
+        awaitRole(first, "standby");
+        Node twin = cluster.start("c1-twin", "c1");
+        awaitRole(twin, "standby");
+        await().atMost(PATIENCE).untilAsserted(
+                () -> assertThat(status(twin).path("warning").asString()).contains("another process with coordinator id c1", first.uri(), "--coordinator-id"));
+        assertThat(twin.output()).contains("another process with this --coordinator-id is running");
+        second.kill();
+        awaitLeading(first);
+        assertThat(leads(twin)).isFalse();
+        await().atMost(PATIENCE).until(() -> status(twin).at("/leader/leader_uri").asString().equals(first.uri())); // each hears of it by itself
+        twin.api().decided("/create_database", Map.of("database_name", "by_the_twin"));
+        // It was dead, and not only silent: now there is one process of that id.
+        first.kill();
+        awaitLeading(twin);
+        assertThat(status(twin).has("warning")).isFalse();
+        long before = leaseEpoch(twin);
+        twin.kill();
+        twin.start().awaitReady();
+        // Its cache says that the one before is dead, so it has led since before it answered.
+        print("the only coordinator killed and started again: it leads, %b, when it is ready", leads(twin));
+        awaitLeading(twin);
+        assertThat(leaseEpoch(twin)).isEqualTo(before + 1);
+        assertThat(status(twin).has("warning")).isFalse();
+    }
+
+    private static ApiResponse create(Node coordinator, String database) {
+        try {
+            return coordinator.api().post("/create_database", Map.of("database_name", database));
+        } catch (IOException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+
+    private static JsonNode info(Node coordinator) throws IOException {
+        return coordinator.api().get("/cluster_info?tables=false").orFail("cluster_info").params();
+    }
+
+    private static void print(String text, Object... figures) {
+        System.out.printf(text + "%n", figures);
+    }
+}

@@ -1,0 +1,91 @@
+package io.lynse.tests.processes.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** A thousand collections, each with a table of 4,096 buckets, created by several clients at once; then a coordinator that knows nothing yet. */
+@Tag("long")
+class ManyCollectionsE2E {
+
+    private static final int COLLECTIONS = 1000;
+    private static final int CLIENTS = 8;
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    private final List<Node> shards = new ArrayList<>();
+    private Node first;
+    private Node second;
+
+    @BeforeEach
+    void start() throws IOException {
+        Path folder = Repository.freshFolder("many-collections");
+        List<Integer> ports = FreePorts.find(4);
+        for (int i = 0; i < 2; i++) shards.add(Node.shard("sg" + i, ports.get(i), folder).in(Map.of()));
+        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
+                "shard_groups", shards.stream().map(shard -> Map.of("name", shard.name(), "primary", shard.uri())).toList(),
+                "metadata_owners", List.of(shards.getFirst().uri()))));
+        first = Node.coordinator("first", ports.get(2), folder).in(Map.of());
+        second = Node.coordinator("second", ports.get(3), folder).in(Map.of());
+        for (Node node : List.of(shards.get(0), shards.get(1), first)) node.start();
+        first.awaitReady();
+    }
+
+    @AfterEach
+    void end() {
+        Stream.concat(Stream.of(first, second), shards.stream()).forEach(Node::close);
+    }
+
+    @Test
+    void areCreatedAtTheSameTimeAndKnownToANewCoordinatorInSeconds() throws Exception {
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> first.api().post("/create_database", Map.of("database_name", "db")).status() == 200);
+        createAll();
+
+        long begun = System.nanoTime();
+        second.start().awaitReady();
+        long ready = System.nanoTime();
+        System.out.printf("%,d collections: a new coordinator was ready after %.1f s%n", COLLECTIONS, (ready - begun) / 1e9);
+
+        assertThat(names(second)).hasSize(COLLECTIONS);
+        JsonNode tables = second.api().get("/cluster_info").orFail("/cluster_info").params();
+        assertThat(tables.at("/collections").size()).isEqualTo(COLLECTIONS);
+        for (int i = 0; i < COLLECTIONS; i += 100) {
+            second.api().call("/upsert", Map.of("database_name", "db", "collection_name", "c" + i, "ids", List.of(1, 2, 3, 4), "vectors", List.of(List.of(1), List.of(2), List.of(3), List.of(4))));
+        }
+    }
+
+    private void createAll() throws InterruptedException, ExecutionException {
+        try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+            List<Future<ApiResponse>> answers = IntStream.range(0, COLLECTIONS).mapToObj(i -> clients.submit(() ->
+                    first.api().post("/required_collection", Map.of("database_name", "db", "collection_name", "c" + i, "dim", 1)))).toList();
+            for (Future<ApiResponse> answer : answers) assertThat(answer.get().status()).as("%s", answer.get()).isEqualTo(200);
+        }
+    }
+
+    private static JsonNode names(Node coordinator) throws IOException {
+        return coordinator.api().call("/show_collections", Map.of("database_name", "db")).get("collections");
+    }
+}

@@ -1,0 +1,180 @@
+package io.lynse.tests.processes.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.tests.processes.ReplicatedGroup;
+import io.lynse.tests.processes.metadata.Coordinators;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.testkit.http.Api;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The smallest cluster in which everything can fail that alerts tell of: {@code sg0} with a replica, {@code sg1} with one node, whose files and disk
+ * are to suffer, all three owners of the metadata, and two coordinators. Its members copy files slowly and its coordinators have little memory for requests.
+ */
+final class WatchedCluster implements AutoCloseable {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Map<String, Object> ROWS = Map.of("database_name", "watched", "collection_name", "rows");
+    private static final int DIM = 1024;
+    private static final int LARGE_ROWS = 768; // 3 MiB
+    private static final int LARGE_WRITES = 4; // so that a copy of half of it takes six seconds at least
+    private static final int AT_ONCE = 8;
+
+    private final Path folder;
+    private final List<Node> pair;
+    private final List<Node> coordinators;
+    private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+    private Node loner;
+
+    WatchedCluster(Path folder) throws IOException {
+        this.folder = folder;
+        List<Integer> ports = FreePorts.find(5);
+        var slowCopies = Map.of("LYNSE_CATCH_UP_MB_PER_SEC", "1");
+        pair = List.of(Node.shard("a", ports.get(0), folder).in(slowCopies), Node.shard("b", ports.get(1), folder).in(slowCopies));
+        loner = Node.shard("c", ports.get(2), folder);
+        var littleMemory = Map.of("LYNSE_HTTP_REQUEST_MEMORY", "4MB");
+        coordinators = List.of(Node.coordinator("first", ports.get(3), folder).in(littleMemory), Node.coordinator("second", ports.get(4), folder).in(littleMemory));
+        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
+                "shard_groups", List.of(
+                        Map.of("name", "sg0", "primary", pair.get(0).uri(), "replicas", List.of(pair.get(1).uri())), Map.of("name", "sg1", "primary", loner.uri())),
+                "metadata_owners", shards().map(Node::uri).toList())));
+    }
+
+    WatchedCluster start() throws IOException {
+        List<Node> all = Stream.concat(shards(), coordinators.stream()).toList();
+        for (Node node : all) node.start();
+        all.forEach(Node::awaitReady);
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "watched")).status() == 200
+                && api().post("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", DIM))).status() == 200);
+        for (int i = 0; i < LARGE_WRITES; i++) await().atMost(PATIENCE).until(() -> writeMuch() == 200);
+        return this;
+    }
+
+    private Stream<Node> shards() {
+        return Stream.concat(pair.stream(), Stream.of(loner));
+    }
+
+    /** What Prometheus is told: whom to ask, and which rules. */
+    Path scrapedWith(QuickRules rules) throws IOException {
+        Files.writeString(folder.resolve("rules.yaml"), rules.text());
+        return Files.writeString(folder.resolve("prometheus.yml"), """
+                global: {scrape_interval: 1s, evaluation_interval: 1s}
+                rule_files: [rules.yaml]
+                scrape_configs:
+                  - {job_name: lynse-shard, static_configs: [{targets: [%s]}]}
+                  - {job_name: lynse-coordinator, static_configs: [{targets: [%s]}]}
+                """.formatted(targets(shards()), targets(coordinators.stream())));
+    }
+
+    private static String targets(Stream<Node> nodes) {
+        return nodes.map(node -> "'127.0.0.1:" + node.port() + "'").collect(Collectors.joining(", "));
+    }
+
+    Api api() {
+        return coordinators.getFirst().api();
+    }
+
+    /** The member that leads {@code sg0} now. */
+    Node primary() throws IOException {
+        String uri = group().path("primary").asString();
+        return pair.stream().filter(node -> node.uri().equals(uri)).findFirst().orElseThrow();
+    }
+
+    Node replica() throws IOException {
+        return primary() == pair.getFirst() ? pair.getLast() : pair.getFirst();
+    }
+
+    /** The only member of {@code sg1}. */
+    Node loner() {
+        return loner;
+    }
+
+    /** The coordinator that leads. For a moment none does, when that one stood still. */
+    Node leader() {
+        return await().atMost(PATIENCE).until(() -> coordinators.stream().filter(Coordinators::leads).findFirst(), Optional::isPresent).orElseThrow();
+    }
+
+    Node standby() {
+        return leader() == coordinators.getFirst() ? coordinators.getLast() : coordinators.getFirst();
+    }
+
+    boolean isWell() throws IOException {
+        return api().get("/cluster_info?tables=false").orFail("info").params().path("degraded_reasons").isEmpty();
+    }
+
+    private JsonNode group() throws IOException {
+        return api().get("/cluster_info?tables=false").orFail("info").params().at("/shard_groups/0");
+    }
+
+    void rebuild(Node replica) {
+        await().atMost(PATIENCE).until(() -> api().post("/cluster/rebuild", Map.of("group", "sg0", "uri", replica.uri())).status() == 200);
+    }
+
+    /** A replica that does not get it is no longer active. */
+    void writeARow() {
+        Future<?> _ = clients.submit(() -> api().post("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of("a", "b", "c", "d"), "vectors", Collections.nCopies(4, new float[DIM])))));
+    }
+
+    /** Clients that write and search at the same time, and go on whatever they are told. */
+    void clientsTry() {
+        for (int i = 0; i < AT_ONCE; i++) {
+            Future<?> _ = clients.submit(() -> api().post("/search", RequestBodies.merge(ROWS, Map.of("vector", new float[DIM]))));
+            Future<?> _ = clients.submit(this::writeMuch);
+        }
+    }
+
+    private int writeMuch() throws IOException {
+        return api().postBinary("/bulk_add_binary?database_name=watched&collection_name=rows&dim=" + DIM + "&n_vectors=" + LARGE_ROWS, new byte[LARGE_ROWS * DIM * Float.BYTES]).status();
+    }
+
+    /** Starts {@link #loner} again without the settings of {@link #restartLoner}. */
+    void healLoner(ReplicatedGroup.Steps whileStopped) throws IOException {
+        restartLoner(whileStopped, Map.of());
+        loner.awaitReady();
+    }
+
+    /** Stops {@link #loner} and starts it again with other settings. It may be unable to serve. */
+    void restartLoner(ReplicatedGroup.Steps whileStopped, Map<String, String> settings) throws IOException {
+        if (loner.isAlive()) loner.stop();
+        whileStopped.run();
+        loner = loner.in(settings).start();
+    }
+
+    /** Alters one byte of a file in the data directory of {@link #loner}; once more, and it is as before. */
+    void flip(String name) throws IOException {
+        Path file;
+        try (Stream<Path> files = Files.walk(loner.dataFolder())) {
+            file = files.filter(each -> each.getFileName().toString().startsWith(name)).min(Path::compareTo).orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        assertThat(bytes).isNotEmpty();
+        bytes[bytes.length / 2] ^= 0x10;
+        Files.write(file, bytes);
+    }
+
+    @Override
+    public void close() {
+        clients.shutdownNow();
+        coordinators.forEach(Node::close);
+        shards().forEach(Node::close);
+    }
+}

@@ -1,0 +1,120 @@
+package io.lynse.tests.processes.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.Node;
+import io.lynse.tests.processes.GroupRows;
+import io.lynse.tests.processes.ReplicatedGroup;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.tests.docs.Troubleshooting;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * All three members of a group are killed, each one when it leads, with a write before each kill: A misses two, B one, and C has all. They come back in
+ * every order, and the group goes on with what C has.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class AllMembersLostE2E {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final int SIZE = 3;
+
+    private ReplicatedGroup group;
+    private Map<String, ?> rows;
+    private long row;
+    private int written;
+
+    @BeforeAll
+    void start() throws IOException {
+        // A write waits for a member that restarts, for longer than this test needs to know that none may lead.
+        group = new ReplicatedGroup("all-members-lost", SIZE, "--request-timeout-secs", "4").start();
+        rows = group.collection("rows");
+        GroupRows keepers = GroupRows.of(group.api(), "db", "rows");
+        row = LongStream.range(0, 1_000).filter(id -> keepers.groupOf(id).equals("sg0")).findFirst().orElseThrow();
+        write();
+    }
+
+    @AfterAll
+    void stop() {
+        group.close();
+    }
+
+    @ParameterizedTest(name = "back in the order {0}")
+    @ValueSource(strings = {"ABC", "ACB", "BAC", "BCA", "CAB", "CBA"})
+    void goesOnWithWhoeverHasAll(String order) throws IOException {
+        List<Node> killed = killInTurn();
+        Node last = killed.getLast();
+        for (int back = 0; back < SIZE; back++) {
+            Node node = killed.get(order.charAt(back) - 'A');
+            node.start().awaitReady();
+            if (order.substring(0, back + 1).indexOf('C') < 0) assertWaitsFor(last);
+        }
+        group.awaitState(last, "primary");
+        assertThat(read()).isEqualTo(written);
+        write();
+        assertThat(read()).isEqualTo(written);
+    }
+
+    /** @return the members in the order in which they led and were killed */
+    private List<Node> killInTurn() throws IOException {
+        for (int i = 0; i < SIZE; i++) group.awaitState(group.member(i), "primary", "active");
+        var killed = new ArrayList<Node>();
+        while (killed.size() < SIZE) {
+            Node primary = await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(this::primary, node -> !killed.contains(node));
+            write();
+            primary.kill();
+            killed.add(primary);
+        }
+        return killed;
+    }
+
+    private Node primary() throws IOException {
+        for (int i = 0; i < SIZE; i++) {
+            if (group.state(group.member(i)).equals("primary")) return group.member(i);
+        }
+        throw new IOException("no primary");
+    }
+
+    private void assertWaitsFor(Node node) throws IOException {
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+            ApiResponse refused = upsert(-1);
+            assertThat(refused.status()).as("%s", refused).isEqualTo(503);
+            assertThat(refused.error()).contains("sg0", "waits for " + node.uri());
+        });
+        String troubles = group.api().get("/cluster_info?tables=false").orFail("/cluster_info").params().path("degraded_reasons").toString();
+        Troubleshooting.assertTold("A shard group has no primary", troubles);
+    }
+
+    private void write() {
+        written++;
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> upsert(written).status() == 200);
+    }
+
+    private ApiResponse upsert(int value) throws IOException {
+        return group.api().post("/upsert", RequestBodies.merge(rows, Map.of("ids", List.of(row), "vectors", List.of(List.of(value, 1)))));
+    }
+
+    private int read() {
+        return await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+            JsonNode item = group.api().call("/read_by_only_id", RequestBodies.merge(rows, Map.of("id", row))).get("item");
+            return item.at("/0/0/0").intValue();
+        }, value -> true);
+    }
+}

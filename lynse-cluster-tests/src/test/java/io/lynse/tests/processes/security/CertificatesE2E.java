@@ -1,0 +1,130 @@
+package io.lynse.tests.processes.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.Certificate;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.http.tls.Tls;
+import io.lynse.http.tls.TlsSettings;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.Api;
+import io.lynse.tests.docs.Troubleshooting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import tools.jackson.databind.JsonNode;
+
+/** A group of two and a coordinator that speak TLS alone. The replica keeps the metadata, so that it could lead while the primary cannot be talked to. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class CertificatesE2E {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Map<String, Object> ROWS = Map.of("database_name", "db", "collection_name", "rows");
+
+    private Certificate own;
+    private Certificate foreign;
+    private Node primary;
+    private Node replica;
+    private Node coordinator;
+    private Api api;
+
+    @BeforeAll
+    void start() throws IOException {
+        Path folder = Repository.freshFolder("certificates");
+        own = Certificate.make(folder, "own");
+        foreign = Certificate.make(folder, "foreign");
+        List<Integer> ports = FreePorts.find(3);
+        primary = Node.shard("primary", ports.get(0), folder).in(own.environment(own)).start();
+        replica = Node.shard("replica", ports.get(1), folder).in(own.environment(own)).start();
+        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
+                "shard_groups", List.of(Map.of("name", "sg0", "primary", secure(primary), "replicas", List.of(secure(replica)))),
+                "metadata_owners", List.of(secure(replica)))));
+        coordinator = Node.coordinator(ports.get(2), folder, "--health-failures", "8").in(own.environment(own)).start();
+        api = new Api(secure(coordinator), "").trusting(Tls.of(new TlsSettings(null, null, own.certificate())).context());
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.get("/readyz").status() == 200);
+    }
+
+    @AfterAll
+    void stop() {
+        coordinator.close();
+        primary.close();
+        replica.close();
+    }
+
+    @Test
+    @Order(1)
+    void aKeyOfAnotherCertificateIsRefused() {
+        assertThatThrownBy(() -> Tls.of(new TlsSettings(own.certificate(), foreign.privateKey(), null)))
+                .hasMessageContaining("--tls-private-key").hasMessageContaining("match");
+    }
+
+    @Test
+    @Order(2)
+    void clientsMembersAndTheMetadataSpeakTls() throws IOException {
+        await().atMost(PATIENCE).until(() -> api.post("/create_database", Map.of("database_name", "db")).status() == 200);
+        api.decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
+        api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of("a"), "vectors", List.of(List.of(1, 0)))));
+        assertThat(api.call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1, 0)))).at("/items/ids/0").stringValue()).isEqualTo("a");
+        awaitActiveReplica();
+        assertThat(group().get("primary").stringValue()).isEqualTo(secure(primary));
+
+        ApiResponse plain = coordinator.api().get("/readyz");
+        assertThat(plain.status()).as("%s", plain).isEqualTo(400);
+    }
+
+    /** Whoever asked it only after it had started sees a node that answers, and whose certificate is wrong: nobody takes over for that. */
+    @Test
+    @Order(3)
+    void aPrimaryWhoseCertificateIsNotBelievedIsNamedAndNotReplaced() throws IOException {
+        coordinator.pause();
+        primary.kill();
+        Node changed = primary.in(foreign.environment(own)).start();
+        try (changed) {
+            Api direct = new Api(secure(changed), "").trusting(Tls.of(new TlsSettings(null, null, foreign.certificate())).context());
+            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> direct.get("/readyz").status() == 200);
+            coordinator.resume();
+            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> node().path("state").asString().equals("wrong_certificate"));
+            Troubleshooting.assertTold("A node's certificate is not believed", node().get("reason").stringValue());
+            // Twice as long as a silent one would be given.
+            await().during(Duration.ofSeconds(16)).atMost(PATIENCE).until(() -> group().get("primary").stringValue().equals(secure(primary)));
+        }
+        primary.start();
+        awaitActiveReplica();
+        api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of("b"), "vectors", List.of(List.of(0, 1)))));
+    }
+
+    private void awaitActiveReplica() {
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> group().at("/replicas/0/state").asString().equals("active"));
+    }
+
+    private JsonNode group() throws IOException {
+        return api.get("/cluster_info").orFail("info").params().at("/shard_groups/0");
+    }
+
+    /** What the coordinator says of the primary. */
+    private JsonNode node() throws IOException {
+        return group().at("/nodes/0");
+    }
+
+    private static String secure(Node node) {
+        return "https://127.0.0.1:" + node.port();
+    }
+}

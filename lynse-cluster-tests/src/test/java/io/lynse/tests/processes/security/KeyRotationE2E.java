@@ -1,0 +1,138 @@
+package io.lynse.tests.processes.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
+import io.lynse.tests.processes.Traffic;
+
+import io.lynse.testkit.http.RequestBodies;
+
+import io.lynse.testkit.http.Api;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** All keys of a running cluster are changed, in the three rounds of docs/operations/keys.md, while a client writes and reads. */
+@Tag("long")
+class KeyRotationE2E {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(180);
+
+    /** The key in use and another one that is taken; those of clients and those of shard nodes have nothing in common. */
+    private record Keys(String own, String accepted) {
+
+        Map<String, String> ofShard() {
+            return environment("LYNSE_API_KEY", "shard-" + own, "LYNSE_ACCEPTED_API_KEYS", accepted.isEmpty() ? "" : "shard-" + accepted);
+        }
+
+        Map<String, String> ofCoordinator() {
+            var environment = environment("LYNSE_API_KEY", "client-" + own, "LYNSE_ACCEPTED_API_KEYS", accepted.isEmpty() ? "" : "client-" + accepted);
+            ofShard().forEach((name, value) -> environment.putIfAbsent(name.replace("API_KEY", "SHARD_API_KEY"), value));
+            return environment;
+        }
+
+        private static Map<String, String> environment(String... more) {
+            var environment = new HashMap<>(Node.SHORT_LIVED);
+            for (int i = 0; i < more.length; i += 2) environment.put(more[i], more[i + 1]);
+            return environment;
+        }
+    }
+
+    private static final List<Keys> ROUNDS = List.of(new Keys("old", "new"), new Keys("new", "old"), new Keys("new", ""));
+
+    private final List<Node> shards = new ArrayList<>();
+    private final List<Node> coordinators = new ArrayList<>();
+    private volatile Api client = Api.at(1);
+
+    @AfterEach
+    void stop() {
+        coordinators.forEach(Node::close);
+        shards.forEach(Node::close);
+    }
+
+    @Test
+    void keysOfARunningClusterAreChangedNodeByNodeAndNoRequestFails() throws IOException {
+        start(new Keys("old", ""));
+        Map<String, ?> rows = Map.of("database_name", "keys", "collection_name", "rows");
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> client.post("/create_database", Map.of("database_name", "keys")).status() == 200);
+        client.call("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
+        awaitWhole();
+
+        var traffic = new Traffic(() -> client, rows);
+        try (traffic) {
+            for (Keys round : ROUNDS) {
+                for (int i = 0; i < shards.size(); i++) {
+                    restart(shards, i, round.ofShard());
+                    awaitWhole();
+                }
+                for (int i = 0; i < coordinators.size(); i++) {
+                    // As a load balancer does: nothing new goes to one that is stopped.
+                    use(coordinators.get(1 - i), client.apiKey(), traffic);
+                    restart(coordinators, i, round.ofCoordinator());
+                }
+                // Clients change theirs when every coordinator takes the new one.
+                use(coordinators.get(1), "client-new", traffic);
+                awaitWhole();
+                refusesEverywhere("wrong");
+            }
+        }
+
+        refusesEverywhere("old");
+        assertThat(client.post("/collection_shape", rows).orFail("shape").params().at("/shape/0").asInt()).isEqualTo(traffic.requests() / 2);
+        Stream.concat(shards.stream(), coordinators.stream()).forEach(node -> assertThat(node.output()).doesNotContain("-old", "-new"));
+        System.out.printf("keys changed under %d requests, none failed, the longest waited %s%n", traffic.requests(), traffic.longest());
+    }
+
+    private void start(Keys keys) throws IOException {
+        Path folder = Repository.freshFolder("key-rotation");
+        List<Integer> ports = FreePorts.find(5);
+        for (int i = 0; i < 3; i++) shards.add(Node.shard("m" + i, ports.get(i), folder).in(keys.ofShard()).start());
+        List<String> members = shards.stream().map(Node::uri).toList();
+        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
+                "shard_groups", List.of(Map.of("name", "sg0", "primary", members.getFirst(), "replicas", members.subList(1, 3))),
+                "metadata_owners", members)));
+        for (int i = 0; i < 2; i++) coordinators.add(Node.coordinator("c" + i, ports.get(3 + i), folder).in(keys.ofCoordinator()).start());
+        coordinators.forEach(Node::awaitReady);
+        client = coordinators.getFirst().api().withKey("client-old");
+    }
+
+    private static void restart(List<Node> nodes, int place, Map<String, String> environment) throws IOException {
+        nodes.get(place).stop();
+        nodes.set(place, nodes.get(place).in(environment).start().awaitReady());
+    }
+
+    /** Until the requests that were under way have ended. */
+    private void use(Node coordinator, String key, Traffic traffic) {
+        client = coordinator.api().withKey(key);
+        int before = traffic.requests();
+        await().atMost(PATIENCE).until(() -> traffic.requests() > before + 1 || !traffic.isAlive());
+    }
+
+    /** Every member is active, and the owners of the metadata are there. */
+    private void awaitWhole() {
+        await("a whole cluster").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            JsonNode info = client.get("/cluster_info?tables=false").orFail("cluster_info").params();
+            return info.path("degraded_reasons").isEmpty()
+                    && info.at("/shard_groups/0/replicas").valueStream().filter(replica -> replica.path("state").asString().equals("active")).count() == 2;
+        });
+    }
+
+    private void refusesEverywhere(String key) throws IOException {
+        for (Node node : Stream.concat(shards.stream(), coordinators.stream()).toList()) {
+            for (String kind : List.of("shard-", "client-")) assertThat(node.api().withKey(kind + key).get("/list_databases").status()).as(node.name()).isEqualTo(401);
+        }
+    }
+}

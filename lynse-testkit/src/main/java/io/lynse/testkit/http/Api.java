@@ -1,0 +1,131 @@
+package io.lynse.testkit.http;
+
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Sends HTTP requests to one server, with no knowledge of what they mean. Thread-safe.
+ *
+ * @param base    {@code http://host:port}
+ * @param apiKey  sent as a bearer token; empty: none
+ * @param timeout of one request
+ * @param client  shared by all that trust the same certificates
+ */
+public record Api(String base, String apiKey, Duration timeout, HttpClient client) {
+
+    public static final JsonMapper JSON = JsonMapper.shared();
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+    private static final HttpClient CLIENT = clients().build();
+
+    private static HttpClient.Builder clients() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
+    }
+
+    public Api(String base, String apiKey) {
+        this(base, apiKey, REQUEST_TIMEOUT, CLIENT);
+    }
+
+    public static Api at(int port) {
+        return new Api("http://127.0.0.1:" + port, "");
+    }
+
+    public Api withKey(String key) {
+        return new Api(base, key, timeout, client);
+    }
+
+    public Api withTimeout(Duration longest) {
+        return new Api(base, apiKey, longest, client);
+    }
+
+    public Api trusting(SSLContext certificates) {
+        return new Api(base, apiKey, timeout, clients().sslContext(certificates).build());
+    }
+
+    public ApiResponse get(String path) throws IOException {
+        return send("GET", path, Map.of(), new byte[0]);
+    }
+
+    public ApiResponse post(String path, Map<String, ?> body) throws IOException {
+        return postJson(path, JSON.writeValueAsString(body));
+    }
+
+    /** For bodies that no well-behaved writer would produce. */
+    public ApiResponse postJson(String path, String body) throws IOException {
+        return send("POST", path, Map.of("Content-Type", "application/json"), body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public ApiResponse postBinary(String path, byte[] body) throws IOException {
+        return send("POST", path, Map.of("Content-Type", "application/octet-stream"), body);
+    }
+
+    /** A body that is too large to be held here; its length is announced. */
+    public ApiResponse postStream(String path, String contentType, Supplier<InputStream> body, long length) throws IOException {
+        return send("POST", path, Map.of("Content-Type", contentType), BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(body), length));
+    }
+
+    /** @throws IOException if there was no answer, so that the outcome of a write is unknown */
+    public ApiResponse send(String method, String path, Map<String, String> headers, byte[] body) throws IOException {
+        return send(method, path, headers, method.equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
+    }
+
+    private ApiResponse send(String method, String path, Map<String, String> headers, BodyPublisher body) throws IOException {
+        var response = send(method, path, headers, body, BodyHandlers.ofByteArray());
+        return new ApiResponse(response.statusCode(), response.headers(), response.body());
+    }
+
+    /** Bytes of an answer that is too large to be held. */
+    public long count(String path, Map<String, ?> body) throws IOException {
+        var response = send("POST", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofString(JSON.writeValueAsString(body)), BodyHandlers.ofInputStream());
+        try (InputStream answer = response.body()) {
+            if (response.statusCode() != 200) throw new AssertionError(path + " was answered " + response.statusCode());
+            return answer.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private <T> HttpResponse<T> send(String method, String path, Map<String, String> headers, BodyPublisher body, BodyHandler<T> answer) throws IOException {
+        var request = HttpRequest.newBuilder(URI.create(base + path)).timeout(timeout);
+        headers.forEach(request::header);
+        if (!apiKey.isEmpty()) request.header("Authorization", "Bearer " + apiKey);
+        request.method(method, body);
+        try {
+            return client.send(request.build(), answer);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", interrupted);
+        }
+    }
+
+    /** Like {@link #call}, for idempotent metadata changes. Retries while the outcome is {@linkplain ApiResponse#undecided unknown}. */
+    public JsonNode decided(String path, Map<String, ?> body) {
+        return settled(path, body).orFail(path).params();
+    }
+
+    /** Like {@link #post}, for idempotent requests. Retries while the outcome is {@linkplain ApiResponse#undecided unknown}. */
+    public ApiResponse settled(String path, Map<String, ?> body) {
+        return await().atMost(Duration.ofSeconds(120)).pollDelay(Duration.ZERO).until(() -> post(path, body), answer -> !answer.undecided());
+    }
+
+    /** The {@code params} of an answer that must be a success. */
+    public JsonNode call(String path, Map<String, ?> body) throws IOException {
+        return post(path, body).orFail(path).params();
+    }
+}

@@ -1,0 +1,40 @@
+package io.lynse.testkit.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.testkit.process.FreePorts;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class FreePortsIT {
+
+    /** Finds a port, says which, and lives until it is killed. */
+    static final class Other {
+
+        private Other() {}
+
+        public static void main(String[] arguments) throws IOException {
+            System.out.println(FreePorts.find(1).getFirst());
+            System.in.read();
+        }
+    }
+
+    /** Nobody listens on it all the while. */
+    @Test
+    void aPortBelongsToTheJvmThatFoundItUntilThatEnds() throws IOException, InterruptedException {
+        Process other = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp", System.getProperty("java.class.path"), Other.class.getName()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        try (BufferedReader out = other.inputReader(StandardCharsets.UTF_8)) {
+            int port = Integer.parseInt(out.readLine());
+            assertThat(FreePorts.take(port)).isFalse();
+            other.destroyForcibly().waitFor();
+            assertThat(FreePorts.take(port)).isTrue();
+        } finally {
+            other.destroyForcibly();
+        }
+    }
+}
