@@ -1,4 +1,4 @@
-/** The public HTTP API, once, for both services: what they must be able to do is {@link io.lynse.http.Databases}. */
+/** The public HTTP API of both services. Each service provides a {@link io.lynse.http.backend.Backend}. */
 @NullMarked
 package io.lynse.http;
 

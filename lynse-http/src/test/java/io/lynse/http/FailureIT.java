@@ -6,10 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.model.RowId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -46,7 +53,7 @@ class FailureIT {
     static void start() {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
         var stored = new InMemoryDatabases(false);
-        Databases scripted = (Databases) Proxy.newProxyInstance(FailureIT.class.getClassLoader(), new Class<?>[] {Databases.class}, (_, method, args) -> {
+        InvocationHandler handler = (_, method, args) -> {
             if (method.getName().equals("write")) {
                 WRITES.incrementAndGet();
                 GATE.get().await();
@@ -60,8 +67,18 @@ class FailureIT {
             } catch (java.lang.reflect.InvocationTargetException thrown) {
                 throw thrown.getTargetException();
             }
-        });
-        server = new TestServer(scripted, Map.of("lynse.http.request-heap", "300KB", "lynse.http.request-memory", "3MB", "logging.level.io.lynse.http.error", "off"));
+        };
+        var scripted = new Backend(
+                proxy(CatalogOperations.class, handler),
+                proxy(WriteOperations.class, handler),
+                proxy(SearchOperations.class, handler),
+                proxy(ReadOperations.class, handler),
+                proxy(MaintenanceOperations.class, handler));
+        server = new TestServer(scripted, false, Map.of("lynse.http.request-heap", "300KB", "lynse.http.request-memory", "3MB", "logging.level.io.lynse.http.error", "off"));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @AfterAll

@@ -2,6 +2,12 @@ package io.lynse.http;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
@@ -31,10 +37,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link Databases} as simple as they can be: maps under one lock, exact search over all rows. It keeps the promises of the
+ * Backend operations as simple as they can be: maps under one lock, exact search over all rows. It keeps the promises of the
  * interface, so that tests of the HTTP layer see a service that behaves.
  */
-public final class InMemoryDatabases implements Databases {
+public final class InMemoryDatabases implements CatalogOperations, WriteOperations, SearchOperations, ReadOperations, MaintenanceOperations {
 
     private final Map<String, TreeMap<String, InMemoryCollection>> databases = new TreeMap<>();
     private record Keyed(long digest, Ids ids) {}
@@ -70,38 +76,38 @@ public final class InMemoryDatabases implements Databases {
     }
 
     @Override
-    public synchronized List<String> databases() {
+    public synchronized List<String> listDatabases() {
         return List.copyOf(databases.keySet());
     }
 
     @Override
-    public synchronized boolean exists(String database) {
+    public synchronized boolean databaseExists(String database) {
         return databases.containsKey(database);
     }
 
     @Override
-    public synchronized void create(String database, boolean dropIfExists, Deadline deadline) {
+    public synchronized void createDatabase(String database, boolean dropIfExists, Deadline deadline) {
         if (dropIfExists) databases.remove(database);
         databases.putIfAbsent(database, new TreeMap<>());
     }
 
     @Override
-    public synchronized void drop(String database, Deadline deadline) {
+    public synchronized void dropDatabase(String database, Deadline deadline) {
         databases.remove(database);
     }
 
     @Override
-    public synchronized List<CollectionInfo> collections(String database) {
+    public synchronized List<CollectionInfo> listCollections(String database) {
         return in(database).values().stream().map(InMemoryCollection::info).toList();
     }
 
     @Override
-    public synchronized boolean exists(CollectionName name) {
+    public synchronized boolean collectionExists(CollectionName name) {
         return databases.containsKey(name.database()) && in(name.database()).containsKey(name.collection());
     }
 
     @Override
-    public synchronized CollectionInfo open(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+    public synchronized CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         var all = in(name.database());
         if (dropIfExists) all.remove(name.collection());
         InMemoryCollection there = all.get(name.collection());
@@ -116,12 +122,12 @@ public final class InMemoryDatabases implements Databases {
     }
 
     @Override
-    public synchronized CollectionInfo describe(CollectionName name) {
+    public synchronized CollectionInfo describeCollection(CollectionName name) {
         return find(name).info();
     }
 
     @Override
-    public synchronized void drop(CollectionName name, Deadline deadline) {
+    public synchronized void dropCollection(CollectionName name, Deadline deadline) {
         in(name.database()).remove(name.collection());
     }
 
@@ -154,7 +160,7 @@ public final class InMemoryDatabases implements Databases {
     }
 
     @Override
-    public synchronized void mark(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+    public synchronized void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
         once(name, key, RequestDigest.of(ids, deleted), () -> {
             find(name).mark(ids, deleted);
             return ids;
@@ -175,19 +181,19 @@ public final class InMemoryDatabases implements Databases {
     }
 
     @Override
-    public synchronized SearchAnswer search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
+    public synchronized SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
         asked(reading);
         InMemoryCollection collection = find(name);
-        return new SearchAnswer(collection.search(query.vector(), query.options()), collection.stats().holdsTextIds());
+        return new SearchResult(collection.search(query.vector(), query.options()), collection.stats().holdsTextIds());
     }
 
     @Override
-    public synchronized BatchAnswer batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
+    public synchronized BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
         asked(reading);
         InMemoryCollection collection = find(name);
         List<Hits> results = new ArrayList<>();
         for (int row = 0; row < queries.count(); row++) results.add(collection.search(queries.row(row), options));
-        return new BatchAnswer(results, collection.stats().holdsTextIds());
+        return new BatchSearchResult(results, collection.stats().holdsTextIds());
     }
 
     @Override
@@ -210,12 +216,12 @@ public final class InMemoryDatabases implements Databases {
     }
 
     @Override
-    public synchronized void settle(CollectionName name, Durability durability, Deadline deadline) {
+    public synchronized void persist(CollectionName name, Durability durability, Deadline deadline) {
         find(name);
     }
 
     @Override
-    public synchronized StoragePath path(CollectionName name, Deadline deadline) {
+    public synchronized StoragePath storagePath(CollectionName name, Deadline deadline) {
         find(name);
         return cluster ? new StoragePath(null, List.of(new GroupPath("sg0", "http://a:1", "/data/" + name))) : new StoragePath("/data/" + name, List.of());
     }

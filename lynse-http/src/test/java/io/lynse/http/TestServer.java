@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceFace;
+import io.lynse.http.backend.Backend;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -18,7 +19,6 @@ import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import tools.jackson.databind.JsonNode;
@@ -34,22 +34,26 @@ public final class TestServer implements AutoCloseable {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @Import(HttpApi.class)
-    static class App {
-        @Bean
-        ServiceFace face(Databases databases) {
-            return databases instanceof InMemoryDatabases fake && fake.cluster() ? ServiceFace.coordinator(() -> true) : ServiceFace.node(Path.of("/data"), () -> true);
-        }
-    }
+    static class App {}
 
     /** @param settings besides those every server has */
-    public TestServer(Databases databases, Map<String, Object> settings) {
+    public TestServer(InMemoryDatabases databases, Map<String, Object> settings) {
+        this(new Backend(databases, databases, databases, databases, databases), databases.cluster(), settings);
+    }
+
+    /** @param coordinator whether the server presents itself as a coordinator instead of a standalone node */
+    public TestServer(Backend backend, boolean coordinator, Map<String, Object> settings) {
+        ServiceFace face = coordinator ? ServiceFace.coordinator(() -> true) : ServiceFace.node(Path.of("/data"), () -> true);
         var properties = new LinkedHashMap<String, Object>();
         properties.put("server.address", "127.0.0.1");
         properties.put("server.port", 0);
         properties.put("logging.level.root", "warn");
         properties.putAll(settings);
         SpringApplication application = HttpApi.application(App.class, properties);
-        application.addInitializers(starting -> starting.getBeanFactory().registerSingleton("databases", databases));
+        application.addInitializers(starting -> {
+            starting.getBeanFactory().registerSingleton("backend", backend);
+            starting.getBeanFactory().registerSingleton("face", face);
+        });
         context = application.run();
         base = URI.create("http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port"));
     }

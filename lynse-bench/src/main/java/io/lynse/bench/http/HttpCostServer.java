@@ -1,15 +1,21 @@
 package io.lynse.bench.http;
 
-import io.lynse.http.Databases.BatchAnswer;
-import io.lynse.http.Databases.SearchAnswer;
-import io.lynse.http.Databases;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceFace;
+import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.SearchOperations.BatchSearchResult;
+import io.lynse.http.backend.SearchOperations.SearchResult;
+import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -35,19 +41,29 @@ public final class HttpCostServer {
         }
 
         @Bean
-        Databases databases() {
+        Backend backend() {
             Hits hits = tenHits();
-            var answer = new SearchAnswer(hits, false);
-            return (Databases) Proxy.newProxyInstance(App.class.getClassLoader(), new Class<?>[] {Databases.class}, (proxy, method, args) -> switch (method.getName()) {
+            var answer = new SearchResult(hits, false);
+            InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
                 case "search" -> answer;
-                case "batchSearch" -> new BatchAnswer(Collections.nCopies(((Vectors) args[1]).count(), hits), false);
+                case "batchSearch" -> new BatchSearchResult(Collections.nCopies(((Vectors) args[1]).count(), hits), false);
                 case "write" -> given((RowBatch) args[1]);
-                case "databases", "collections" -> java.util.List.of();
+                case "listDatabases", "listCollections" -> java.util.List.of();
                 case "toString" -> "nothing";
                 case "hashCode" -> System.identityHashCode(proxy);
                 case "equals" -> proxy == args[0];
                 default -> throw new UnsupportedOperationException(method.getName());
-            });
+            };
+            return new Backend(
+                    proxy(CatalogOperations.class, handler),
+                    proxy(WriteOperations.class, handler),
+                    proxy(SearchOperations.class, handler),
+                    proxy(ReadOperations.class, handler),
+                    proxy(MaintenanceOperations.class, handler));
+        }
+
+        private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
 
         private static Ids given(RowBatch batch) {

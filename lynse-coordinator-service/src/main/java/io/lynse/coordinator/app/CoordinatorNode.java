@@ -5,7 +5,7 @@ import io.lynse.coordinator.collection.Catalog;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
 import io.lynse.coordinator.config.CoordinatorSettings;
-import io.lynse.coordinator.database.ClusterDatabases;
+import io.lynse.coordinator.database.ClusterBackend;
 import io.lynse.coordinator.failover.Promotions;
 import io.lynse.coordinator.failover.Switchover;
 import io.lynse.coordinator.health.Alarms;
@@ -34,9 +34,9 @@ import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.write.WriteService;
-import io.lynse.http.Databases;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceFace;
+import io.lynse.http.backend.Backend;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
@@ -156,9 +156,9 @@ public class CoordinatorNode {
     }
 
     @Bean
-    Databases databases(MetadataAuthority authority, LedCommands commands, GroupCalls groups, Alarms alarms, ClusterHealth health, HybridClock clock) {
+    Backend backend(MetadataAuthority authority, LedCommands commands, GroupCalls groups, Alarms alarms, ClusterHealth health, HybridClock clock) {
         var catalog = new Catalog(authority);
-        return new ClusterDatabases(
+        return ClusterBackend.create(
                 authority,
                 catalog,
                 new CollectionService(authority, commands, catalog, groups, alarms, health::olderMetadata, CoordinatorNode::randomId),

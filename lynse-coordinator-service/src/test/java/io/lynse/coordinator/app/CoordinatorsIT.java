@@ -30,10 +30,15 @@ import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.http.Databases;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceFace;
 import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.http.net.Knock;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.Command;
@@ -42,6 +47,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -453,11 +459,11 @@ class CoordinatorsIT {
         }
 
         @Bean
-        Databases databases(LedCommands commands) {
-            return (Databases) Proxy.newProxyInstance(Databases.class.getClassLoader(), new Class<?>[] {Databases.class}, (_, method, arguments) -> {
+        Backend backend(LedCommands commands) {
+            InvocationHandler handler = (_, method, arguments) -> {
                 switch (method.getName()) {
-                    case "create" -> commands.propose(new Command.CreateDatabase((String) arguments[0]), (Deadline) arguments[2]);
-                    case "databases" -> {
+                    case "createDatabase" -> commands.propose(new Command.CreateDatabase((String) arguments[0]), (Deadline) arguments[2]);
+                    case "listDatabases" -> {
                         entered = true;
                         listing.await();
                         return List.of();
@@ -465,7 +471,17 @@ class CoordinatorsIT {
                     default -> throw new UnsupportedOperationException(method.toString());
                 }
                 return null;
-            });
+            };
+            return new Backend(
+                    proxy(CatalogOperations.class, handler),
+                    proxy(WriteOperations.class, handler),
+                    proxy(SearchOperations.class, handler),
+                    proxy(ReadOperations.class, handler),
+                    proxy(MaintenanceOperations.class, handler));
+        }
+
+        private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
     }
 }

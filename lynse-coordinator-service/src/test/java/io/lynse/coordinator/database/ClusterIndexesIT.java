@@ -29,20 +29,20 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
 
     @Test
     void anApproximateIndexNeedsARowSomewhereAndReachesEmptyGroupsToo() {
-        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.NONE, soon()))
+        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, soon()))
                 .isInstanceOf(LynseException.class).hasMessage("Empty database");
         add(Ids.of(1), vectors(1));
-        cluster.databases.setIndex(DOCS, HNSW, new IndexParameters(Map.of(IndexParameter.M, 16)), soon());
-        assertThat(cluster.databases.describe(DOCS).indexMode()).isEqualTo(HNSW);
-        cluster.databases.setIndex(DOCS, null, IndexParameters.NONE, soon());
-        assertThat(cluster.databases.describe(DOCS).indexMode()).isNull();
+        cluster.backend.maintenance().setIndex(DOCS, HNSW, new IndexParameters(Map.of(IndexParameter.M, 16)), soon());
+        assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);
+        cluster.backend.maintenance().setIndex(DOCS, null, IndexParameters.NONE, soon());
+        assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isNull();
     }
 
     @Test
     void anIndexIsBuiltWhenEveryPrimaryHasBuiltIt() throws Exception {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building");
-        var asked = CompletableFuture.runAsync(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.NONE, soon()));
+        var asked = CompletableFuture.runAsync(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, soon()));
         await().until(() -> cluster.b.indexQuestions() > 1);
         assertThat(asked).isNotDone();
         cluster.b.index(false, false, "ready");
@@ -54,11 +54,11 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
     void aGroupThatHasNotHeardOfAnotherMetricScoresByItAllTheSame() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.feel(Mood.HAS_NO_ROOM);
-        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE, FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE, FakeCluster.expiringDeadline()))
                 .hasMessageContaining("no room").hasMessageContaining("the change is recorded");
 
         var nearest = new Query(new float[] {1, 0}, new Query.Options(5, false, 0));
-        Hits hits = cluster.databases.search(DOCS, nearest, RequestMemory.unbounded(), Reading.usual(), soon()).hits();
+        Hits hits = cluster.backend.search().search(DOCS, nearest, RequestMemory.unbounded(), Reading.usual(), soon()).hits();
         assertThat(hits.ids()).isEqualTo(Ids.of(List.of(RowId.of(0), RowId.of(1), RowId.of(2), RowId.of(3), RowId.of(4))));
         assertThat(hits.scores()).containsExactly(0, 1, 4, 9, 16);
     }
@@ -67,17 +67,17 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
     void anIndexThatIsNotBuiltByTheDeadlineIsRecordedAndSaysThatTheBuildGoesOn() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building, 20 rows are scanned until it is done");
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.NONE, Deadline.after(Duration.ofMillis(1500))))
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, Deadline.after(Duration.ofMillis(1500))))
                 .hasMessageContaining("the build goes on").hasMessageContaining("building, 20 rows")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.OutcomeUnknown.class));
-        assertThat(cluster.databases.describe(DOCS).indexMode()).isEqualTo(HNSW);
+        assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);
     }
 
     @Test
     void anIndexThatAPrimaryCannotBuildIsAConflictThatNamesTheReason() {
         add(Ids.range(0, 20), vectors(20));
         cluster.a.index(false, true, "exact: the heap is too small");
-        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.NONE, soon()))
+        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, soon()))
                 .hasMessageContaining("the heap is too small")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Conflict.class);
     }

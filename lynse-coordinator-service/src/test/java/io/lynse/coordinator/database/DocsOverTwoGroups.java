@@ -39,8 +39,8 @@ abstract class DocsOverTwoGroups {
     @BeforeEach
     void start() {
         cluster.started();
-        cluster.databases.create("db", false, soon());
-        cluster.databases.open(DOCS, UNFIXED, false, soon());
+        cluster.backend.catalog().createDatabase("db", false, soon());
+        cluster.backend.catalog().openCollection(DOCS, UNFIXED, false, soon());
     }
 
     @AfterEach
@@ -49,7 +49,7 @@ abstract class DocsOverTwoGroups {
     }
 
     Ids add(@Nullable Ids ids, List<float[]> vectors) {
-        return cluster.databases.write(DOCS, batch(ids, vectors), null, RequestMemory.unbounded(), soon());
+        return cluster.backend.writes().write(DOCS, batch(ids, vectors), null, RequestMemory.unbounded(), soon());
     }
 
     static RowBatch batch(@Nullable Ids ids, List<float[]> vectors) {

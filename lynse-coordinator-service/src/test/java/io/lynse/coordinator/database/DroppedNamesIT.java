@@ -8,7 +8,7 @@ import io.lynse.coordinator.metadata.LateAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.Databases;
+import io.lynse.http.backend.Backend;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.Command;
 import io.lynse.model.CollectionId;
@@ -33,7 +33,7 @@ class DroppedNamesIT extends DocsOverTwoGroups {
 
     private LateAuthority late;
     private GroupCalls calls;
-    private Databases standby;
+    private Backend standby;
     private CollectionId old;
 
     @BeforeEach
@@ -42,7 +42,7 @@ class DroppedNamesIT extends DocsOverTwoGroups {
         old = cluster.id(DOCS);
         late = new LateAuthority(cluster.authority, NEVER);
         calls = cluster.calls(late);
-        standby = cluster.databases(late, calls);
+        standby = cluster.backend(late, calls);
     }
 
     @AfterEach
@@ -52,59 +52,59 @@ class DroppedNamesIT extends DocsOverTwoGroups {
     }
 
     private void recreate(int dimension) {
-        cluster.databases.drop(DOCS, soon());
-        cluster.databases.open(DOCS, new CollectionSpec(dimension, ElementType.FLOAT32, null), false, soon());
+        cluster.backend.catalog().dropCollection(DOCS, soon());
+        cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(dimension, ElementType.FLOAT32, null), false, soon());
     }
 
     private long rows() {
-        return cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows();
+        return cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows();
     }
 
     @Test
     void aWriteGoesToTheCollectionThatHasTheNameNow() {
         recreate(2);
-        standby.write(DOCS, batch(Ids.range(100, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
+        standby.writes().write(DOCS, batch(Ids.range(100, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
         assertThat(rows()).isEqualTo(20);
-        assertThat(cluster.databases.read(DOCS, new RowSelection.Head(1), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).ids()).isEqualTo(Ids.of(100));
+        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.Head(1), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).ids()).isEqualTo(Ids.of(100));
     }
 
     @Test
     void soDoesOneThatGetsItsIdsUnderAClientsKeyAndItsRepeatChangesNothing() {
         recreate(2);
         var key = new IdempotencyKey("request-1");
-        Ids given = standby.write(DOCS, batch(null, vectors(20)), key, RequestMemory.unbounded(), soon());
+        Ids given = standby.writes().write(DOCS, batch(null, vectors(20)), key, RequestMemory.unbounded(), soon());
         assertThat(given).isEqualTo(Ids.range(0, 20));
-        assertThat(standby.write(DOCS, batch(null, vectors(20)), key, RequestMemory.unbounded(), soon())).isEqualTo(given);
+        assertThat(standby.writes().write(DOCS, batch(null, vectors(20)), key, RequestMemory.unbounded(), soon())).isEqualTo(given);
         assertThat(rows()).isEqualTo(20);
     }
 
     @Test
     void vectorsAreHeldAgainstTheNewDimension() {
         recreate(3);
-        standby.write(DOCS, batch(Ids.of(1), List.of(new float[] {1, 2, 3})), null, RequestMemory.unbounded(), soon());
+        standby.writes().write(DOCS, batch(Ids.of(1), List.of(new float[] {1, 2, 3})), null, RequestMemory.unbounded(), soon());
         assertThat(rows()).isEqualTo(1);
-        assertRefused("expected 3, got 2", () -> standby.write(DOCS, batch(Ids.of(2), vectors(1)), null, RequestMemory.unbounded(), soon()));
+        assertRefused("expected 3, got 2", () -> standby.writes().write(DOCS, batch(Ids.of(2), vectors(1)), null, RequestMemory.unbounded(), soon()));
     }
 
     @Test
     void readsAndTombstonesAreThoseOfTheNewCollection() {
         recreate(2);
         var query = new Query(new float[] {1, 1}, new Query.Options(5, false, 0));
-        assertThat(standby.search(DOCS, query, RequestMemory.unbounded(), Reading.usual(), soon()).hits().size()).isZero();
+        assertThat(standby.search().search(DOCS, query, RequestMemory.unbounded(), Reading.usual(), soon()).hits().size()).isZero();
         recreate(2);
-        assertThat(standby.stats(DOCS, false, Reading.usual(), soon()).rowsEver()).isZero();
+        assertThat(standby.reads().stats(DOCS, false, Reading.usual(), soon()).rowsEver()).isZero();
         recreate(2);
         add(Ids.range(0, 20), vectors(20));
-        standby.mark(DOCS, Ids.range(0, 5), true, null, soon());
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).tombstones()).isEqualTo(5);
+        standby.writes().setDeleted(DOCS, Ids.range(0, 5), true, null, soon());
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).tombstones()).isEqualTo(5);
     }
 
     @Test
     void ofANameThatIsGoneEveryRequestIsToldSo() {
-        cluster.databases.drop(DOCS, soon());
+        cluster.backend.catalog().dropCollection(DOCS, soon());
         for (Runnable request : List.<Runnable>of(
-                () -> standby.write(DOCS, batch(Ids.of(1), vectors(1)), null, RequestMemory.unbounded(), soon()),
-                () -> standby.stats(DOCS, false, Reading.usual(), soon()))) {
+                () -> standby.writes().write(DOCS, batch(Ids.of(1), vectors(1)), null, RequestMemory.unbounded(), soon()),
+                () -> standby.reads().stats(DOCS, false, Reading.usual(), soon()))) {
             assertThatThrownBy(request::run).isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isEqualTo(new LynseError.NotFound("collection", "docs")));
         }
     }
@@ -115,7 +115,7 @@ class DroppedNamesIT extends DocsOverTwoGroups {
         cluster.authority.propose(new Command.DropCollection(DOCS), soon());
         cluster.authority.propose(new Command.DeclareCollection(DOCS, UNFIXED, IndexMode.DEFAULT), soon());
         cluster.a.forgetCollections();
-        standby.write(DOCS, batch(Ids.range(100, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
+        standby.writes().write(DOCS, batch(Ids.range(100, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
         assertThat(rows()).isEqualTo(20);
         await().until(() -> cluster.b.rows(old) < 0);
         assertThat(rows()).isEqualTo(20);

@@ -27,7 +27,7 @@ import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.write.WriteService;
-import io.lynse.http.Databases;
+import io.lynse.http.backend.Backend;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
@@ -68,7 +68,7 @@ final class FakeCluster implements AutoCloseable {
     final Alarms alarms;
     final FixedLeadership leadership = FixedLeadership.alone();
     final HeardPeers peers = new HeardPeers();
-    final Databases databases;
+    final Backend backend;
     private final ShardClients shards = ShardClients.over(FakeShard::channel);
     private final HybridClock clock = new HybridClock(System::currentTimeMillis);
     final GroupCalls groups;
@@ -87,7 +87,7 @@ final class FakeCluster implements AutoCloseable {
         heartbeat = new Heartbeat(
                 new KeeperMeans(authority, leadership, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, "http://coordinator:7637"), promotions, health, clock, alarms, "http://coordinator:7637", Duration.ofMillis(600)),
                 NodeBreaker.registry(3), new Reconciler(authority, leadership, groups, alarms), new GroupWatch.Settings(Duration.ofMillis(200), true));
-        databases = databases(authority, groups);
+        backend = backend(authority, groups);
     }
 
     /** Returns a deadline that a test waits out. It is long enough for a slow machine to do the work before it. */
@@ -96,9 +96,9 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** As another coordinator serves it. @param known what it knows of the metadata @param own how it calls groups */
-    Databases databases(MetadataAuthority known, GroupCalls own) {
+    Backend backend(MetadataAuthority known, GroupCalls own) {
         var catalog = new Catalog(known);
-        return new ClusterDatabases(
+        return ClusterBackend.create(
                 known,
                 catalog,
                 new CollectionService(known, new LedCommands(known, leadership), catalog, own, alarms, health::olderMetadata, FakeCluster::writeId),

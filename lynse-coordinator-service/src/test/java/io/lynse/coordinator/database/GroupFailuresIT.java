@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.FakeShard.Mood;
+import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
@@ -48,7 +48,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
                     assertThat(partial.unknown()).isEmpty();
                     assertThat(partial.written().size() + partial.refused().size()).isEqualTo(20);
                     assertThat(partial.reason()).contains("external id 5 already exists");
-                    assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(partial.written().size() + 1L);
+                    assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(partial.written().size() + 1L);
                 });
     }
 
@@ -66,7 +66,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         assertThat(cluster.epoch(SG0)).isGreaterThan(before);
         assertThat(cluster.promotions.count(SG0, PromotionCause.RESTARTED)).isOne();
         assertThat(cluster.epoch(SG1)).isEqualTo(new Epoch(1));
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
     }
 
     /** Nobody else has the row, and the client waits 20 seconds. */
@@ -76,7 +76,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         for (FakeShard node : List.of(cluster.a, cluster.b)) {
             node.sendRows((_, _) -> node.sendRows(FakeShard::whole));
         }
-        assertThat(cluster.databases.read(DOCS, new RowSelection.ById(Ids.of(5)), true, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isOne();
+        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(5)), true, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isOne();
     }
 
     @Test
@@ -86,7 +86,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         await().until(() -> cluster.b.writeIds().size() == 1);
         cluster.a.feel(Mood.NORMAL);
         await().until(() -> !writer.isAlive());
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).hasSize(1);
         assertThat(cluster.a.writeIds().getFirst()).hasSize(16).isNotEqualTo(cluster.b.writeIds().getFirst());
     }
@@ -103,16 +103,16 @@ class GroupFailuresIT extends DocsOverTwoGroups {
             ByteBuffer body = memory.allocate((long) rows * dimension * Float.BYTES);
             for (int i = 0; i < rows * dimension; i++) body.putFloat(i);
             var vectors = new Vectors(rows, dimension, ElementType.FLOAT32, body.flip());
-            writer = Thread.ofVirtual().start(() -> cluster.databases.write(
+            writer = Thread.ofVirtual().start(() -> cluster.backend.writes().write(
                     DOCS, new RowBatch(WriteKind.ADD, vectors, Ids.range(0, rows), FieldBlock.NONE), null, memory, soon()));
             await().until(() -> cluster.b.writeIds().size() == 1);
         } // its client has gone; the part that waits for its group goes on
         cluster.a.feel(Mood.NORMAL);
         await().until(() -> !writer.isAlive());
         assertThat(offHeap.taken() + heap.taken()).isZero();
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(rows);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(rows);
         for (int row : new int[] {0, 1, 2, 1_000, rows - 1}) {
-            Rows read = cluster.databases.read(DOCS, new RowSelection.ById(Ids.of(row)), true, false, RequestMemory.unbounded(), Reading.usual(), soon());
+            Rows read = cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(row)), true, false, RequestMemory.unbounded(), Reading.usual(), soon());
             assertThat(read.vectors().row(0)).startsWith(row * dimension, row * dimension + 1).endsWith(row * dimension + dimension - 1);
         }
     }
@@ -124,7 +124,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         await().until(() -> cluster.b.writeIds().size() == 1);
         cluster.a.feel(Mood.NORMAL);
         await().until(() -> !writer.isAlive());
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
 
         cluster.a.feel(Mood.HAS_NO_ROOM);
         cluster.b.feel(Mood.HAS_NO_ROOM);
@@ -136,7 +136,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aPartRefusedForACollectionThatComesLaterIsSentAgainAsItIs() {
         cluster.a.forgetCollections();
         add(Ids.range(0, 20), vectors(20));
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).hasSizeGreaterThan(1).containsOnly(cluster.a.writeIds().getFirst());
         assertThat(cluster.b.writeIds()).hasSize(1);
     }
@@ -148,7 +148,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         await().until(() -> cluster.a.writeIds().size() == 1);
         cluster.a.feel(Mood.NORMAL);
         await().until(() -> !writer.isAlive());
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).as("applied once").hasSize(1);
     }
 
@@ -177,7 +177,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     @Test
     void aWriteThatIsNeverConfirmedIsUnknownAtItsDeadline() {
         cluster.a.feel(Mood.BREAKS_AFTER);
-        assertThatThrownBy(() -> cluster.databases.write(
+        assertThatThrownBy(() -> cluster.backend.writes().write(
                         DOCS, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class)
                 .extracting(failed -> ((LynseException) failed).error()).asInstanceOf(type(LynseError.PartialWrite.class))
@@ -192,7 +192,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aGroupThatStaysAwayFailsASearchByName() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.stop();
-        assertThatThrownBy(() -> cluster.databases.search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()))
+        assertThatThrownBy(() -> cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg1")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Unavailable.class);
@@ -200,7 +200,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         await().untilAsserted(() -> assertThat(cluster.health.group(SG1)).hasValueSatisfying(status -> assertThat(status.reason()).contains("waits for").contains("unhealthy")));
         cluster.b.start();
         cluster.awaitLeading(SG1);
-        assertThat(cluster.databases.search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().size()).isEqualTo(5);
+        assertThat(cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().size()).isEqualTo(5);
     }
 
     @Test
@@ -219,22 +219,22 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aGroupThatWasAwayCatchesUpOnWhatWasDeclaredAndDropped() {
         var later = new CollectionName("db", "later");
         cluster.a.stop();
-        assertThatThrownBy(() -> cluster.databases.open(later, UNFIXED, false, FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() -> cluster.backend.catalog().openCollection(later, UNFIXED, false, FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).as("it is there, and no refusal").isInstanceOf(LynseError.OutcomeUnknown.class))
                 .hasMessageContaining("shard group sg0");
-        assertThat(cluster.databases.exists(later)).isTrue();
-        cluster.databases.drop(DOCS, FakeCluster.expiringDeadline());
+        assertThat(cluster.backend.catalog().collectionExists(later)).isTrue();
+        cluster.backend.catalog().dropCollection(DOCS, FakeCluster.expiringDeadline());
         cluster.a.start();
         await().untilAsserted(() -> assertThat(cluster.a.names()).containsExactly("db/later"));
-        cluster.databases.write(later, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
+        cluster.backend.writes().write(later, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
     }
 
     @Test
     void aGroupThatCouldNotBeToldCatchesUpOnTheParametersOfTheSameIndex() {
         add(Ids.range(0, 20), vectors(20));
-        cluster.databases.setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 16)), soon());
+        cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 16)), soon());
         cluster.a.feel(Mood.REFUSES_BEFORE);
-        assertThatThrownBy(() -> cluster.databases.setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 32)), FakeCluster.expiringDeadline()))
+        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 32)), FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class).hasMessageContaining("shard group sg0");
         cluster.a.feel(Mood.NORMAL);
         await().untilAsserted(() -> assertThat(cluster.a.indexParameters(cluster.id(DOCS)).getM()).isEqualTo(32));
@@ -244,14 +244,14 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aPrimaryThatLostACollectionGetsItBackWhileTheWriteWaits() {
         cluster.b.forgetCollections();
         add(Ids.range(0, 20), vectors(20));
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
     }
 
     @Test
     void aGroupThatRefusesOneRepairForGoodGetsTheOthers() {
         var bad = new CollectionName("db", "bad");
         cluster.b.refuses(bad);
-        assertRefused("told to refuse", () -> cluster.databases.open(bad, UNFIXED, false, soon()));
+        assertRefused("told to refuse", () -> cluster.backend.catalog().openCollection(bad, UNFIXED, false, soon()));
         cluster.b.forgetCollections();
         add(Ids.range(0, 20), vectors(20));
         assertThat(cluster.b.names()).containsExactly("db/docs");

@@ -81,7 +81,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(inSg0, inSg1), WriteKind.UPSERT, key));
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(inSg0), WriteKind.ADD, key));
             assertError(new LynseError.KeyReused(), () -> generate(20, key));
-            assertError(new LynseError.KeyReused(), () -> cluster.databases.mark(DOCS, Ids.of(inSg1), true, key, soon()));
+            assertError(new LynseError.KeyReused(), () -> cluster.backend.writes().setDeleted(DOCS, Ids.of(inSg1), true, key, soon()));
             assertThat(entries()).isEqualTo(entries);
         }
         assertThat(rows()).isOne();
@@ -110,14 +110,14 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         cluster.a.feel(Mood.NORMAL);
         Ids ids = generate(20, key);
         assertThat(rows()).isEqualTo(20);
-        assertThat(cluster.databases.read(DOCS, new RowSelection.ById(ids), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isEqualTo(20);
+        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(ids), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isEqualTo(20);
     }
 
     @Test
     void aClaimWhoseAnswerIsLostIsMadeAgain() {
         cluster.a.feel(Mood.BREAKS_AFTER);
         Ids ids = Ids.of(idIn(FakeCluster.SG1));
-        assertThatThrownBy(() -> cluster.databases.write(
+        assertThatThrownBy(() -> cluster.backend.writes().write(
                         DOCS, batch(ids, WriteKind.ADD, 1), keyOf(FakeCluster.SG0), RequestMemory.unbounded(), FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
         assertThat(rows()).isZero();
@@ -174,17 +174,17 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     @Test
     void aLateDeleteDoesNotUndoARestore() {
         write(TWENTY, null);
-        cluster.databases.mark(DOCS, TWENTY, true, key("d"), soon());
-        cluster.databases.mark(DOCS, TWENTY, false, null, soon());
-        cluster.databases.mark(DOCS, TWENTY, true, key("d"), soon());
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).tombstones()).isZero();
+        cluster.backend.writes().setDeleted(DOCS, TWENTY, true, key("d"), soon());
+        cluster.backend.writes().setDeleted(DOCS, TWENTY, false, null, soon());
+        cluster.backend.writes().setDeleted(DOCS, TWENTY, true, key("d"), soon());
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).tombstones()).isZero();
     }
 
     @Test
     void aMistakeOfTheCallerTakesNoKey() {
         write(Ids.of(1), null);
         var longer = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2, 3}), Ids.of(5), FieldBlock.NONE);
-        assertThatThrownBy(() -> cluster.databases.write(DOCS, longer, key("k"), RequestMemory.unbounded(), soon())).hasMessageContaining("Dimension mismatch");
+        assertThatThrownBy(() -> cluster.backend.writes().write(DOCS, longer, key("k"), RequestMemory.unbounded(), soon())).hasMessageContaining("Dimension mismatch");
         assertThatThrownBy(() -> write(Ids.of(5, 5), key("k"))).hasMessageContaining("duplicate external id 5");
         assertThat(write(Ids.of(5), key("k"))).isEqualTo(Ids.of(5));
     }
@@ -196,23 +196,23 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         var tooLong = Ids.of(List.of(RowId.of(1), RowId.of("x".repeat(RowId.TEXT_BYTES_MAX + 1)), RowId.of(3)));
         assertThatThrownBy(() -> write(tooLong, key("k"))).hasMessage("string IDs cannot exceed 32765 bytes");
         var halves = new CollectionName("db", "halves");
-        cluster.databases.open(halves, new CollectionSpec(2, ElementType.FLOAT16, null), false, soon());
+        cluster.backend.catalog().openCollection(halves, new CollectionSpec(2, ElementType.FLOAT16, null), false, soon());
         var tooLarge = new RowBatch(WriteKind.ADD, Vectors.of(new float[][] {{1, 1}, {1, 70_000}}), Ids.range(0, 2), FieldBlock.NONE);
-        assertThatThrownBy(() -> cluster.databases.write(halves, tooLarge, key("k"), RequestMemory.unbounded(), soon()))
+        assertThatThrownBy(() -> cluster.backend.writes().write(halves, tooLarge, key("k"), RequestMemory.unbounded(), soon()))
                 .hasMessage("the value 70000.0 of row 1 is beyond float16");
         assertThat(entries()).isEqualTo(entries);
         assertThat(write(Ids.of(1), key("k"))).isEqualTo(Ids.of(1));
-        cluster.databases.write(halves, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
+        cluster.backend.writes().write(halves, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
     }
 
     @Test
     void collectionsHaveTheirOwnKeys() {
         var other = new CollectionName("db", "other");
-        cluster.databases.open(other, UNFIXED, false, soon());
+        cluster.backend.catalog().openCollection(other, UNFIXED, false, soon());
         write(TWENTY, key("k"));
-        cluster.databases.write(other, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
-        assertThat(cluster.databases.stats(other, false, Reading.usual(), soon()).rows()).isOne();
-        cluster.databases.open(DOCS, UNFIXED, true, soon());
+        cluster.backend.writes().write(other, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
+        assertThat(cluster.backend.reads().stats(other, false, Reading.usual(), soon()).rows()).isOne();
+        cluster.backend.catalog().openCollection(DOCS, UNFIXED, true, soon());
         assertThat(write(Ids.of(3), key("k"))).isEqualTo(Ids.of(3));
         assertThat(rows()).isOne();
     }
@@ -222,7 +222,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     private long rows() {
-        return cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows();
+        return cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows();
     }
 
     private Ids write(Ids ids, @Nullable IdempotencyKey key) {
@@ -230,7 +230,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     private Ids write(Ids ids, WriteKind kind, @Nullable IdempotencyKey key) {
-        return cluster.databases.write(DOCS, batch(ids, kind, ids.size()), key, RequestMemory.unbounded(), soon());
+        return cluster.backend.writes().write(DOCS, batch(ids, kind, ids.size()), key, RequestMemory.unbounded(), soon());
     }
 
     private Ids generate(int count, @Nullable IdempotencyKey key) {
@@ -238,7 +238,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     private Ids generate(int count, @Nullable IdempotencyKey key, Deadline deadline) {
-        return cluster.databases.write(DOCS, batch(null, WriteKind.ADD, count), key, RequestMemory.unbounded(), deadline);
+        return cluster.backend.writes().write(DOCS, batch(null, WriteKind.ADD, count), key, RequestMemory.unbounded(), deadline);
     }
 
     private static RowBatch batch(@Nullable Ids ids, WriteKind kind, int count) {

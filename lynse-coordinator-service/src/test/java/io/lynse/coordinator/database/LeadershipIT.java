@@ -61,8 +61,8 @@ class LeadershipIT {
         await().until(() -> cluster.authority.commands().stream().filter(command -> command instanceof Command.Led led && led.lease().equals(earlier)).count() >= 4);
         Deadline deadline = Deadline.after(Duration.ofSeconds(10));
         for (Runnable change : List.<Runnable>of(
-                () -> cluster.databases.create("db", false, deadline),
-                () -> cluster.databases.drop("db", deadline))) {
+                () -> cluster.backend.catalog().createDatabase("db", false, deadline),
+                () -> cluster.backend.catalog().dropDatabase("db", deadline))) {
             assertThatThrownBy(change::run).isInstanceOf(LynseException.class).hasMessage("no active coordinator leader is available");
         }
         assertThat(cluster.authority.image()).isEqualTo(before);
@@ -73,12 +73,12 @@ class LeadershipIT {
     void anEarlierLeaderBringsNoGroupInLineThatItsSuccessorHasSeen() {
         cluster.started();
         Deadline deadline = Deadline.after(Duration.ofSeconds(10));
-        cluster.databases.create("db", false, deadline);
+        cluster.backend.catalog().createDatabase("db", false, deadline);
         cluster.a.forgetCollections();
         cluster.a.metLeader(new LeaseEpoch(1));
         var reconciler = new Reconciler(cluster.authority, cluster.leadership, cluster.groups, cluster.alarms);
         assertThatThrownBy(() -> reconciler.accept(FakeCluster.SG0)).isInstanceOf(LynseException.class).hasMessageContaining("lease 0 was followed by lease 1");
-        assertThatThrownBy(() -> cluster.databases.create("db2", false, deadline)).isInstanceOf(LynseException.class).hasMessageContaining("lease 0 was followed by lease 1");
+        assertThatThrownBy(() -> cluster.backend.catalog().createDatabase("db2", false, deadline)).isInstanceOf(LynseException.class).hasMessageContaining("lease 0 was followed by lease 1");
         assertThat(cluster.a.names()).isEmpty();
         cluster.authority.propose(new Command.AcquireLease(OTHER, LeaseEpoch.NONE, 0), deadline);
         cluster.leadership.set(new LeaseEpoch(1));

@@ -46,10 +46,10 @@ class ReadMemoryIT {
     @BeforeEach
     void start() {
         cluster.started();
-        cluster.databases.create("db", false, soon());
-        cluster.databases.open(DOCS, new CollectionSpec(DIMENSION, ElementType.FLOAT32, null), false, soon());
+        cluster.backend.catalog().createDatabase("db", false, soon());
+        cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(DIMENSION, ElementType.FLOAT32, null), false, soon());
         var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[ROWS][DIMENSION]), Ids.range(0, ROWS), FieldBlock.NONE);
-        cluster.databases.write(DOCS, batch, null, RequestMemory.unbounded(), soon());
+        cluster.backend.writes().write(DOCS, batch, null, RequestMemory.unbounded(), soon());
     }
 
     @AfterEach
@@ -126,7 +126,7 @@ class ReadMemoryIT {
     }
 
     private Rows read(RequestMemory memory) {
-        return cluster.databases.read(DOCS, new RowSelection.Head(ROWS), true, true, memory, Reading.usual(), soon());
+        return cluster.backend.reads().read(DOCS, new RowSelection.Head(ROWS), true, true, memory, Reading.usual(), soon());
     }
 
     private static void awaited(CountDownLatch latch) {

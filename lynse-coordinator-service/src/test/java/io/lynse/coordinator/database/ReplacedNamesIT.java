@@ -20,9 +20,9 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
     void whatHasNoPossibleSuccessorIsNotDropped() {
         add(Ids.range(0, 20), vectors(20));
 
-        assertRefused("dim must be at most 16384", () -> cluster.databases.open(DOCS, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, soon()));
+        assertRefused("dim must be at most 16384", () -> cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, soon()));
 
-        assertThat(cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
     }
 
     /** "Nothing was done" invites to a repeat, which drops what others have written by then. */
@@ -30,9 +30,9 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
     void whatIsMadeAnewInPartIsSaidToBe() {
         cluster.a.feel(Mood.REFUSES_BEFORE);
 
-        refusal(() -> cluster.databases.open(DOCS, UNFIXED, true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
+        refusal(() -> cluster.backend.catalog().openCollection(DOCS, UNFIXED, true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
                 .extracting(LynseError::message).asString().contains("a repeat drops what is there by then").contains("shard group sg0");
-        refusal(() -> cluster.databases.create("db", true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class);
+        refusal(() -> cluster.backend.catalog().createDatabase("db", true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class);
     }
 
     /** The next id is the other collection's: its rows would show under the new name, and go with it. */
@@ -42,20 +42,20 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
         cluster.a.claimCollection(cluster.authority.image().nextCollectionId());
         await().atMost(Duration.ofMinutes(1)).until(() -> cluster.health.olderMetadata(cluster.authority.image()).isPresent());
 
-        refusal(() -> cluster.databases.open(other, UNFIXED, false, soon())).isInstanceOf(LynseError.Conflict.class)
+        refusal(() -> cluster.backend.catalog().openCollection(other, UNFIXED, false, soon())).isInstanceOf(LynseError.Conflict.class)
                 .extracting(LynseError::message).asString().contains("put back to an older state", "metadata recover");
-        assertThat(cluster.databases.exists(other)).isFalse();
-        assertThat(cluster.databases.open(DOCS, UNFIXED, false, soon()).name()).isEqualTo(DOCS);
+        assertThat(cluster.backend.catalog().collectionExists(other)).isFalse();
+        assertThat(cluster.backend.catalog().openCollection(DOCS, UNFIXED, false, soon()).name()).isEqualTo(DOCS);
     }
 
     /** Marked rows of the other group are gone for good: nobody can restore them. */
     @Test
     void aCompactionOfSomeGroupsIsNotSaidToBeUndone() {
         add(Ids.range(0, 20), vectors(20));
-        cluster.databases.mark(DOCS, Ids.range(0, 20), true, null, soon());
+        cluster.backend.writes().setDeleted(DOCS, Ids.range(0, 20), true, null, soon());
         cluster.a.feel(Mood.REFUSES_BEFORE);
 
-        refusal(() -> cluster.databases.compact(DOCS, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
+        refusal(() -> cluster.backend.maintenance().compact(DOCS, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
                 .extracting(LynseError::message).asString().contains("shard group sg0");
     }
 }

@@ -43,7 +43,7 @@ class UndecidedWritesIT extends DocsOverTwoGroups {
         add(Ids.of(5), vectors(1));
         cluster.a.feel(Mood.HANGS);
 
-        refusal(() -> cluster.databases.write(DOCS, batch(null, vectors(1)), null, RequestMemory.unbounded(), Deadline.after(Duration.ofSeconds(1))))
+        refusal(() -> cluster.backend.writes().write(DOCS, batch(null, vectors(1)), null, RequestMemory.unbounded(), Deadline.after(Duration.ofSeconds(1))))
                 .isInstanceOf(LynseError.Unavailable.class);
     }
 
@@ -74,7 +74,7 @@ class UndecidedWritesIT extends DocsOverTwoGroups {
     }
 
     private long rows() {
-        return cluster.databases.stats(DOCS, false, Reading.usual(), soon()).rows();
+        return cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows();
     }
 
 }

@@ -1,7 +1,7 @@
 package io.lynse.http.app;
 
-import io.lynse.http.Databases;
 import io.lynse.http.auth.ApiKeyFilter;
+import io.lynse.http.backend.Backend;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.meter.HttpMeters;
@@ -29,7 +29,7 @@ import org.springframework.core.Ordered;
 
 /**
  * The whole public HTTP API. A service imports it into an auto-configured application that {@link ServeOptions#application} made, and
- * gives two beans: its {@link Databases} and its {@link ServiceFace}. A request passes the filters in this order: id and timer, key, body limits.
+ * gives two beans: its {@link Backend} and its {@link ServiceFace}. A request passes the filters in this order: id and timer, key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, TlsSettings.class})
@@ -91,8 +91,8 @@ public class HttpApi {
     }
 
     @Bean
-    Edge edge(Databases databases, HttpApiSettings settings) {
-        return new Edge(databases, new Limits(settings.maxTopK(), settings.maxBatchVectors()), settings.requestTimeout(),
+    Edge edge(HttpApiSettings settings) {
+        return new Edge(new Limits(settings.maxTopK(), settings.maxBatchVectors()), settings.requestTimeout(),
                 settings.slowQuery(), settings.auditLog());
     }
 
@@ -135,8 +135,8 @@ public class HttpApi {
     }
 
     @Bean
-    ServiceMeters serviceMeters(Databases databases, ServiceFace face) {
-        return new ServiceMeters(databases, face);
+    ServiceMeters serviceMeters(Backend backend, ServiceFace face) {
+        return new ServiceMeters(backend.catalog(), face);
     }
 
     private static <F extends Filter> FilterRegistrationBean<F> registered(F filter, int place) {

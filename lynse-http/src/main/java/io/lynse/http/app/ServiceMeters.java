@@ -1,7 +1,7 @@
 package io.lynse.http.app;
 
 import io.lynse.error.LynseException;
-import io.lynse.http.Databases;
+import io.lynse.http.backend.CatalogOperations;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,12 +19,12 @@ final class ServiceMeters implements MeterBinder {
     private static final Path STATM = Path.of("/proc/self/statm");
     private static final int PAGE_BYTES = 4096;
 
-    private final Databases databases;
+    private final CatalogOperations catalog;
     private final ServiceFace face;
     private final double startSeconds = System.currentTimeMillis() / 1000.0;
 
-    ServiceMeters(Databases databases, ServiceFace face) {
-        this.databases = databases;
+    ServiceMeters(CatalogOperations catalog, ServiceFace face) {
+        this.catalog = catalog;
         this.face = face;
     }
 
@@ -34,24 +34,24 @@ final class ServiceMeters implements MeterBinder {
         Gauge.builder("lynse.ready", face, self -> self.readiness().ready() ? 1 : 0).description("1 while /readyz answers 200").register(registry);
         TimeGauge.builder("lynsedb.server.start.time", () -> startSeconds, TimeUnit.SECONDS).register(registry);
         // The names end in _total, which the client library gives to counters alone; so counters they are, though they may fall.
-        FunctionCounter.builder("lynsedb.databases", databases, told(all -> all.databases().size())).register(registry);
-        FunctionCounter.builder("lynsedb.collections", databases, told(ServiceMeters::collections)).register(registry);
+        FunctionCounter.builder("lynsedb.databases", catalog, told(all -> all.listDatabases().size())).register(registry);
+        FunctionCounter.builder("lynsedb.collections", catalog, told(ServiceMeters::collections)).register(registry);
         Gauge.builder("lynsedb.process.resident.memory", ServiceMeters::residentBytes).baseUnit("bytes").register(registry);
     }
 
     /** NaN while the service cannot tell (a copy in quarantine): one failure would cost all other metrics. */
-    private static ToDoubleFunction<Databases> told(ToDoubleFunction<Databases> count) {
-        return databases -> {
+    private static ToDoubleFunction<CatalogOperations> told(ToDoubleFunction<CatalogOperations> count) {
+        return catalog -> {
             try {
-                return count.applyAsDouble(databases);
+                return count.applyAsDouble(catalog);
             } catch (LynseException unavailable) {
                 return Double.NaN;
             }
         };
     }
 
-    private static double collections(Databases databases) {
-        return databases.databases().stream().mapToInt(name -> databases.exists(name) ? databases.collections(name).size() : 0).sum();
+    private static double collections(CatalogOperations catalog) {
+        return catalog.listDatabases().stream().mapToInt(name -> catalog.databaseExists(name) ? catalog.listCollections(name).size() : 0).sum();
     }
 
     /** NaN where the system does not tell. */

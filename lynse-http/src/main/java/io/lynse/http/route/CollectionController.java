@@ -2,8 +2,11 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.Databases.IntegerRouting;
-import io.lynse.http.Databases.StoragePath;
+import io.lynse.http.backend.CatalogOperations.IntegerRouting;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations.StoragePath;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -28,9 +31,15 @@ final class CollectionController {
     private static final int CHUNK_SIZE = 100_000;
 
     private final Edge edge;
+    private final CatalogOperations catalog;
+    private final ReadOperations reads;
+    private final MaintenanceOperations maintenance;
 
-    CollectionController(Edge edge) {
+    CollectionController(Edge edge, CatalogOperations catalog, ReadOperations reads, MaintenanceOperations maintenance) {
         this.edge = edge;
+        this.catalog = catalog;
+        this.reads = reads;
+        this.maintenance = maintenance;
     }
 
     @PostMapping("/required_collection")
@@ -38,10 +47,10 @@ final class CollectionController {
         CollectionName name = body.collection();
         var spec = new CollectionSpec(body.natural("dim", 0), elementType(body.textOrNull("dtypes")), body.textOrNull("description"));
         boolean dropIfExists = body.flag("drop_if_exists", false);
-        CollectionInfo info = edge.databases().open(name, spec, dropIfExists, deadline);
+        CollectionInfo info = catalog.openCollection(name, spec, dropIfExists, deadline);
         edge.audit("required_collection", name);
         Envelope answer = Envelope.of(name);
-        IntegerRouting routing = edge.databases().integerRouting(name, deadline);
+        IntegerRouting routing = catalog.integerRouting(name, deadline);
         return routing.present() ? answer.with("config", config(info, routing)) : answer;
     }
 
@@ -58,7 +67,7 @@ final class CollectionController {
     @PostMapping("/drop_collection")
     Envelope drop(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        edge.databases().drop(name, deadline);
+        catalog.dropCollection(name, deadline);
         edge.audit("drop_collection", name);
         return Envelope.of(name);
     }
@@ -74,7 +83,7 @@ final class CollectionController {
     /** A name that cannot be is the name of nothing. */
     private boolean exists(String database, String collection) {
         try {
-            return edge.databases().exists(new CollectionName(database, Names.collection(collection)));
+            return catalog.collectionExists(new CollectionName(database, Names.collection(collection)));
         } catch (LynseException noName) {
             if (noName.error() instanceof LynseError.InvalidArgument) return false;
             throw noName;
@@ -82,20 +91,20 @@ final class CollectionController {
     }
 
     private void requireDatabase(String database) {
-        if (!edge.databases().exists(database)) throw new LynseException(new LynseError.NotFound("database", database));
+        if (!catalog.databaseExists(database)) throw new LynseException(new LynseError.NotFound("database", database));
     }
 
     @PostMapping("/get_collection_config")
     Envelope config(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         requireDatabase(name.database());
-        if (!edge.databases().exists(name)) throw Edge.invalid("collection_name", "Collection '" + name.collection() + "' not found in config");
-        return Envelope.of(name).with("config", config(edge.databases().describe(name), edge.databases().integerRouting(name, deadline)));
+        if (!catalog.collectionExists(name)) throw Edge.invalid("collection_name", "Collection '" + name.collection() + "' not found in config");
+        return Envelope.of(name).with("config", config(catalog.describeCollection(name), catalog.integerRouting(name, deadline)));
     }
 
     /** The key {@code integer_id_routing} makes clients speak to a cluster, so it is there or not, whatever its value. */
     private Map<String, Object> config(CollectionInfo info, IntegerRouting routing) {
-        var config = new TreeMap<String, @Nullable Object>(edge.databases().extraConfig(info.name()));
+        var config = new TreeMap<String, @Nullable Object>(catalog.extraConfig(info.name()));
         config.put("chunk_size", CHUNK_SIZE);
         config.put("description", info.description());
         config.put("dim", info.dimension());
@@ -112,7 +121,7 @@ final class CollectionController {
     @PostMapping("/show_collections")
     Envelope list(JsonObject body) {
         String database = databaseParameter(body);
-        List<String> names = edge.databases().collections(database).stream().map(info -> info.name().collection()).toList();
+        List<String> names = catalog.listCollections(database).stream().map(info -> info.name().collection()).toList();
         return Envelope.ofDatabase(database).with("collections", names);
     }
 
@@ -120,13 +129,13 @@ final class CollectionController {
     Envelope details(JsonObject body, Deadline deadline) {
         String database = databaseParameter(body);
         var details = new TreeMap<String, @Nullable Object>();
-        for (CollectionInfo info : edge.databases().collections(database)) {
+        for (CollectionInfo info : catalog.listCollections(database)) {
             var detail = new TreeMap<String, @Nullable Object>();
             detail.put("name", info.name().collection());
             detail.put("dim", info.dimension());
             detail.put("dtypes", info.elementType().text());
             try {
-                detail.put("shape", List.of(edge.databases().stats(info.name(), false, Reading.usual(), deadline).rows(), info.dimension()));
+                detail.put("shape", List.of(reads.stats(info.name(), false, Reading.usual(), deadline).rows(), info.dimension()));
             } catch (LynseException failed) {
                 // One collection whose files failed keeps no other from being listed.
                 if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) throw failed;
@@ -148,7 +157,7 @@ final class CollectionController {
     Envelope describe(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         String description = body.text("description");
-        edge.databases().updateDescription(name, description, deadline);
+        catalog.updateDescription(name, description, deadline);
         edge.audit("update_description", name);
         return Envelope.of(name).with("description", description);
     }
@@ -156,7 +165,7 @@ final class CollectionController {
     @PostMapping("/get_collection_path")
     Envelope path(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        StoragePath path = edge.databases().path(name, deadline);
+        StoragePath path = maintenance.storagePath(name, deadline);
         Envelope answer = Envelope.of(name).with("collection_path", path.path());
         if (path.path() != null) return answer;
         var shards = new ArrayList<Map<String, Object>>();

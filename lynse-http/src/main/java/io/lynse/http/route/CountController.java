@@ -1,5 +1,7 @@
 package io.lynse.http.route;
 
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -20,23 +22,25 @@ import org.springframework.web.bind.annotation.PostMapping;
 @Controller
 final class CountController {
 
-    private final Edge edge;
+    private final CatalogOperations catalog;
+    private final ReadOperations reads;
 
-    CountController(Edge edge) {
-        this.edge = edge;
+    CountController(CatalogOperations catalog, ReadOperations reads) {
+        this.catalog = catalog;
+        this.reads = reads;
     }
 
     @PostMapping("/collection_shape")
     Envelope shape(JsonObject body, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        CollectionStats stats = edge.databases().stats(name, false, reading, deadline);
+        CollectionStats stats = reads.stats(name, false, reading, deadline);
         return Envelope.of(name).with("shape", List.of(stats.rows(), stats.info().dimension()));
     }
 
     @PostMapping("/stats")
     Envelope stats(JsonObject body, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        CollectionStats stats = edge.databases().stats(name, false, reading, deadline);
+        CollectionStats stats = reads.stats(name, false, reading, deadline);
         IndexMode mode = stats.info().indexMode();
         return Envelope.of(name).with("stats", new TreeMap<>(Map.of(
                 "dimension", stats.info().dimension(),
@@ -50,20 +54,20 @@ final class CountController {
     @PostMapping("/list_fields")
     Envelope fields(JsonObject body, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("fields", edge.databases().stats(name, true, reading, deadline).fieldNames());
+        return Envelope.of(name).with("fields", reads.stats(name, true, reading, deadline).fieldNames());
     }
 
     @PostMapping("/index_mode")
     Envelope indexMode(JsonObject body) {
         CollectionName name = body.collection();
-        IndexMode mode = edge.databases().describe(name).indexMode();
+        IndexMode mode = catalog.describeCollection(name).indexMode();
         return Envelope.of(name).with("index_mode", mode == null ? null : mode.text());
     }
 
     @PostMapping("/max_id")
     Envelope maxId(JsonObject body, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("max_id", edge.databases().stats(name, false, reading, deadline).maxId());
+        return Envelope.of(name).with("max_id", reads.stats(name, false, reading, deadline).maxId());
     }
 
     /** What is no id at all is the id of no row. */
@@ -73,14 +77,14 @@ final class CountController {
         body.require("id");
         Object given = body.raw("id");
         RowId id = "".equals(given) ? null : JsonObject.id(given);
-        edge.databases().describe(name);
-        return Envelope.of(name).with("is_id_exists", id != null && edge.databases().hasRow(name, Ids.of(List.of(id)), reading, deadline));
+        catalog.describeCollection(name);
+        return Envelope.of(name).with("is_id_exists", id != null && reads.hasRow(name, Ids.of(List.of(id)), reading, deadline));
     }
 
     @PostMapping("/list_vector_fields")
     Envelope vectorFields(JsonObject body) {
         CollectionName name = body.collection();
-        CollectionInfo info = edge.databases().describe(name);
+        CollectionInfo info = catalog.describeCollection(name);
         IndexMode mode = info.indexMode() == null ? IndexMode.DEFAULT : info.indexMode();
         return Envelope.of(name).with("fields", List.of(new TreeMap<>(Map.of(
                 "dimension", info.dimension(),

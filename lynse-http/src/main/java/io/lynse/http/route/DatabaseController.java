@@ -1,6 +1,7 @@
 package io.lynse.http.route;
 
 import io.lynse.error.LynseException;
+import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.Deadline;
 import io.lynse.model.Names;
@@ -13,21 +14,23 @@ import org.springframework.web.bind.annotation.PostMapping;
 final class DatabaseController {
 
     private final Edge edge;
+    private final CatalogOperations catalog;
 
-    DatabaseController(Edge edge) {
+    DatabaseController(Edge edge, CatalogOperations catalog) {
         this.edge = edge;
+        this.catalog = catalog;
     }
 
     @GetMapping("/list_databases")
     Envelope list() {
-        return Envelope.of().with("databases", edge.databases().databases());
+        return Envelope.of().with("databases", catalog.listDatabases());
     }
 
     @PostMapping("/create_database")
     Envelope create(JsonObject body, Deadline deadline) {
         String name = body.database();
         boolean dropIfExists = body.flag("drop_if_exists", false);
-        edge.databases().create(name, dropIfExists, deadline);
+        catalog.createDatabase(name, dropIfExists, deadline);
         edge.audit("create_database", name, null);
         return Envelope.ofDatabase(body.text("database_name")); // as it was sent
     }
@@ -35,7 +38,7 @@ final class DatabaseController {
     @PostMapping({"/drop_database", "/delete_database"})
     Envelope drop(JsonObject body, Deadline deadline) {
         String name = body.database();
-        edge.databases().drop(name, deadline);
+        catalog.dropDatabase(name, deadline);
         edge.audit("drop_database", name, null);
         return Envelope.ofDatabase(body.text("database_name")); // as it was sent
     }
@@ -45,7 +48,7 @@ final class DatabaseController {
     Envelope exists(JsonObject body) {
         String given = body.text("database_name");
         try {
-            return Envelope.ofDatabase(given).with("exists", edge.databases().exists(Names.database(given)));
+            return Envelope.ofDatabase(given).with("exists", catalog.databaseExists(Names.database(given)));
         } catch (LynseException noName) {
             return Envelope.ofDatabase(given).with("exists", false);
         }

@@ -1,6 +1,7 @@
 package io.lynse.http.route;
 
-import io.lynse.http.Databases.Durability;
+import io.lynse.http.backend.MaintenanceOperations.Durability;
+import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
@@ -13,16 +14,16 @@ import org.springframework.web.bind.annotation.PostMapping;
 @Controller
 final class DurabilityController {
 
-    private final Edge edge;
+    private final MaintenanceOperations maintenance;
 
-    DurabilityController(Edge edge) {
-        this.edge = edge;
+    DurabilityController(MaintenanceOperations maintenance) {
+        this.maintenance = maintenance;
     }
 
     @PostMapping("/commit")
     Envelope commit(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        edge.databases().settle(name, Durability.COMMIT, deadline);
+        maintenance.persist(name, Durability.COMMIT, deadline);
         // Both forms in one: a node answers status and result, a coordinator the echo.
         return Envelope.of(name).with("status", "Success")
                 .with("result", new TreeMap<>(Map.of("collection_name", name.collection(), "database_name", name.database())));
@@ -45,7 +46,7 @@ final class DurabilityController {
 
     private Envelope settle(JsonObject body, Durability durability, Deadline deadline) {
         CollectionName name = body.collection();
-        edge.databases().settle(name, durability, deadline);
+        maintenance.persist(name, durability, deadline);
         return Envelope.of(name);
     }
 }

@@ -2,16 +2,9 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.Databases;
 import io.lynse.http.limit.Limits;
-import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
-import io.lynse.model.Query;
-import io.lynse.model.Reading;
-import io.lynse.model.RowSelection;
-import io.lynse.model.Rows;
-import io.lynse.model.Vectors;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param slowQuery      searches that take longer are logged; zero: none
  * @param auditing       whether changes of databases and collections are logged
  */
-public record Edge(Databases databases, Limits limits, Duration requestTimeout, Duration slowQuery, boolean auditing) {
+public record Edge(Limits limits, Duration requestTimeout, Duration slowQuery, boolean auditing) {
 
     private static final Logger log = LoggerFactory.getLogger(Edge.class);
 
@@ -41,22 +34,6 @@ public record Edge(Databases databases, Limits limits, Duration requestTimeout, 
 
     void audit(String action, CollectionName name) {
         audit(action, name.database(), name.collection());
-    }
-
-    Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields,
-            RequestMemory memory, Reading reading, Deadline deadline) {
-        return ResponseLimit.check(
-                () -> databases.read(name, selection, withVectors, withFields, memory, reading, deadline));
-    }
-
-    Databases.SearchAnswer search(
-            CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
-        return ResponseLimit.check(() -> databases.search(name, query, memory, reading, deadline));
-    }
-
-    Databases.BatchAnswer batchSearch(CollectionName name, Vectors queries, Query.Options options,
-            RequestMemory memory, Reading reading, Deadline deadline) {
-        return ResponseLimit.check(() -> databases.batchSearch(name, queries, options, memory, reading, deadline));
     }
 
     /** Runs a search, and notes in the log when it took long. */

@@ -1,5 +1,6 @@
 package io.lynse.http.route;
 
+import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
@@ -19,9 +20,11 @@ import org.springframework.web.bind.annotation.PostMapping;
 final class IndexController {
 
     private final Edge edge;
+    private final MaintenanceOperations maintenance;
 
-    IndexController(Edge edge) {
+    IndexController(Edge edge, MaintenanceOperations maintenance) {
         this.edge = edge;
+        this.maintenance = maintenance;
     }
 
     @PostMapping("/build_index")
@@ -32,7 +35,7 @@ final class IndexController {
         IndexMode mode = IndexMode.parse(text).orElseThrow(() -> Edge.invalid("index_mode", "Invalid argument: " + (knownFamily(text)
                 ? "unsupported index/metric combination '" + text + "'" : "unknown index type '" + text + "'")));
         IndexParameters parameters = IndexParameters.of(mode, given(body));
-        edge.databases().setIndex(name, mode, parameters, deadline);
+        maintenance.setIndex(name, mode, parameters, deadline);
         edge.audit("build_index", name);
         return Envelope.of(name).with("index_mode", text).with("n_clusters", body.raw("n_clusters")).with("params", body.raw("params"));
     }
@@ -55,7 +58,7 @@ final class IndexController {
     @PostMapping("/remove_index")
     Envelope remove(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        edge.databases().setIndex(name, null, IndexParameters.NONE, deadline);
+        maintenance.setIndex(name, null, IndexParameters.NONE, deadline);
         edge.audit("remove_index", name);
         return Envelope.of(name);
     }

@@ -1,5 +1,9 @@
 package io.lynse.http.route;
 
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
@@ -17,9 +21,17 @@ import org.springframework.web.bind.annotation.PostMapping;
 final class MarkController {
 
     private final Edge edge;
+    private final CatalogOperations catalog;
+    private final WriteOperations writes;
+    private final ReadOperations reads;
+    private final MaintenanceOperations maintenance;
 
-    MarkController(Edge edge) {
+    MarkController(Edge edge, CatalogOperations catalog, WriteOperations writes, ReadOperations reads, MaintenanceOperations maintenance) {
         this.edge = edge;
+        this.catalog = catalog;
+        this.writes = writes;
+        this.reads = reads;
+        this.maintenance = maintenance;
     }
 
     @PostMapping("/delete")
@@ -36,21 +48,21 @@ final class MarkController {
         CollectionName name = body.collection();
         Ids ids = body.ids("ids");
         edge.limits().batch("ids", ids.size());
-        if (ids.size() == 0) edge.databases().describe(name); // nothing to mark, yet the collection must be there
-        else edge.databases().mark(name, ids, deleted, key, deadline);
+        if (ids.size() == 0) catalog.describeCollection(name); // nothing to mark, yet the collection must be there
+        else writes.setDeleted(name, ids, deleted, key, deadline);
         return Envelope.of(name).with("status", "ok");
     }
 
     @PostMapping("/list_deleted_ids")
     Envelope deleted(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("ids", edge.read(name, new RowSelection.Deleted(), false, false, memory, reading, deadline).ids());
+        return Envelope.of(name).with("ids", ResponseLimit.check(() -> reads.read(name, new RowSelection.Deleted(), false, false, memory, reading, deadline)).ids());
     }
 
     @PostMapping("/compact")
     Envelope compact(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        long removed = edge.databases().compact(name, deadline);
+        long removed = maintenance.compact(name, deadline);
         edge.audit("compact", name);
         return Envelope.of(name).with("vectors_removed", removed);
     }

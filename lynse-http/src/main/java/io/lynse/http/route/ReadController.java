@@ -1,5 +1,6 @@
 package io.lynse.http.route;
 
+import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.codec.BinaryAnswer;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.JsonOut;
@@ -32,23 +33,25 @@ final class ReadController {
     private static final RowSelection ALL = new RowSelection.Head(Integer.MAX_VALUE);
 
     private final Edge edge;
+    private final ReadOperations reads;
 
-    ReadController(Edge edge) {
+    ReadController(Edge edge, ReadOperations reads) {
         this.edge = edge;
+        this.reads = reads;
     }
 
     @PostMapping("/query")
     Envelope query(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
         boolean idsOnly = body.flag("return_ids_only", false);
-        Rows rows = edge.read(name, selection(body), false, !idsOnly, memory, reading, deadline);
+        Rows rows = readRows(name, selection(body), false, !idsOnly, memory, reading, deadline);
         return Envelope.of(name).with("result", idsOnly ? rows.ids() : (JsonOut.Part) out -> records(rows, out));
     }
 
     @PostMapping("/query_vectors")
     Envelope queryVectors(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("result", triple(edge.read(name, selection(body), true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("result", triple(readRows(name, selection(body), true, true, memory, reading, deadline)));
     }
 
     private RowSelection selection(JsonObject body) {
@@ -83,7 +86,7 @@ final class ReadController {
         CollectionName name = body.collection();
         body.require("id");
         var selection = new RowSelection.ById(namedIds(body));
-        return Envelope.of(name).with("item", triple(edge.read(name, selection, true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("item", triple(readRows(name, selection, true, true, memory, reading, deadline)));
     }
 
     /** One id, or a list of them. */
@@ -104,21 +107,21 @@ final class ReadController {
     Envelope head(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
         var selection = new RowSelection.Head(edge.limits().topK("n", body.natural("n", N_DEFAULT)));
-        return Envelope.of(name).with("head", triple(edge.read(name, selection, true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("head", triple(readRows(name, selection, true, true, memory, reading, deadline)));
     }
 
     @PostMapping("/tail")
     Envelope tail(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();
         var selection = new RowSelection.Tail(edge.limits().topK("n", body.natural("n", N_DEFAULT)));
-        return Envelope.of(name).with("tail", triple(edge.read(name, selection, true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("tail", triple(readRows(name, selection, true, true, memory, reading, deadline)));
     }
 
     @GetMapping("/head_binary")
     void headBinary(QueryParameters parameters, RequestMemory memory, Reading reading, Deadline deadline, HttpServletResponse response) throws IOException {
         CollectionName name = parameters.collection();
         var selection = new RowSelection.Head(edge.limits().topK("n", parameters.natural("n", N_DEFAULT)));
-        Rows rows = edge.read(name, selection, true, true, memory, reading, deadline);
+        Rows rows = readRows(name, selection, true, true, memory, reading, deadline);
         ReadOptions.tell(reading, response);
         ResponseLimit.countHeap(memory, BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
         BinaryAnswer.rows(rows, HotServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
@@ -128,9 +131,14 @@ final class ReadController {
     void tailBinary(QueryParameters parameters, RequestMemory memory, Reading reading, Deadline deadline, HttpServletResponse response) throws IOException {
         CollectionName name = parameters.collection();
         var selection = new RowSelection.Tail(edge.limits().topK("n", parameters.natural("n", N_DEFAULT)));
-        Rows rows = edge.read(name, selection, true, true, memory, reading, deadline);
+        Rows rows = readRows(name, selection, true, true, memory, reading, deadline);
         ReadOptions.tell(reading, response);
         ResponseLimit.countHeap(memory, BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
         BinaryAnswer.rows(rows, HotServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
+    }
+
+    private Rows readRows(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields,
+            RequestMemory memory, Reading reading, Deadline deadline) {
+        return ResponseLimit.check(() -> reads.read(name, selection, withVectors, withFields, memory, reading, deadline));
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.http.route;
 
-import io.lynse.http.Databases;
+import io.lynse.http.backend.CatalogOperations;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Hits;
@@ -12,8 +12,8 @@ final class Rounding {
     private Rounding() {}
 
     /** @param eps 0: not asked for */
-    static Hits apply(Databases databases, CollectionName name, Hits hits, double eps) {
-        return eps == 0 || !applies(databases.describe(name)) ? hits : new Hits(hits.ids(), rounded(hits.scores(), eps), hits.fields());
+    static Hits apply(CatalogOperations catalog, CollectionName name, Hits hits, double eps) {
+        return eps == 0 || !applies(catalog.describeCollection(name)) ? hits : new Hits(hits.ids(), rounded(hits.scores(), eps), hits.fields());
     }
 
     private static boolean applies(CollectionInfo info) {

@@ -1,5 +1,6 @@
 package io.lynse.http.route;
 
+import io.lynse.http.backend.Backend;
 import jakarta.servlet.http.HttpServlet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,10 +17,9 @@ import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** Registers all endpoints; needs an {@link Edge}. */
+/** Registers all endpoints, and gives each of them the part of the {@link Backend} that it uses. */
 @Configuration(proxyBeanMethods = false)
-@Import({DatabaseController.class, CollectionController.class, CountController.class, ReadController.class, MarkController.class,
-        DurabilityController.class, IndexController.class, SearchController.class, UnbuiltController.class})
+@Import(UnbuiltController.class)
 public class Routes {
 
     /** Exact paths of the hot routes. */
@@ -27,9 +27,49 @@ public class Routes {
             "/add_records_binary", "/upsert_records_binary", "/add_binary_ids", "/upsert_binary", "/bulk_add_binary");
 
     @Bean
-    ServletContextInitializer hotServlets(Edge edge) {
-        Map<String, HttpServlet> servlets = new LinkedHashMap<>(SearchServlets.all(edge));
-        servlets.putAll(WriteServlets.all(edge));
+    DatabaseController databaseController(Edge edge, Backend backend) {
+        return new DatabaseController(edge, backend.catalog());
+    }
+
+    @Bean
+    CollectionController collectionController(Edge edge, Backend backend) {
+        return new CollectionController(edge, backend.catalog(), backend.reads(), backend.maintenance());
+    }
+
+    @Bean
+    CountController countController(Backend backend) {
+        return new CountController(backend.catalog(), backend.reads());
+    }
+
+    @Bean
+    ReadController readController(Edge edge, Backend backend) {
+        return new ReadController(edge, backend.reads());
+    }
+
+    @Bean
+    MarkController markController(Edge edge, Backend backend) {
+        return new MarkController(edge, backend.catalog(), backend.writes(), backend.reads(), backend.maintenance());
+    }
+
+    @Bean
+    DurabilityController durabilityController(Backend backend) {
+        return new DurabilityController(backend.maintenance());
+    }
+
+    @Bean
+    IndexController indexController(Edge edge, Backend backend) {
+        return new IndexController(edge, backend.maintenance());
+    }
+
+    @Bean
+    SearchController searchController(Edge edge, Backend backend) {
+        return new SearchController(edge, backend.search(), backend.reads());
+    }
+
+    @Bean
+    ServletContextInitializer hotServlets(Edge edge, Backend backend) {
+        Map<String, HttpServlet> servlets = new LinkedHashMap<>(new SearchServlets(backend.catalog(), backend.search()).all(edge));
+        servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(edge));
         if (!servlets.keySet().equals(java.util.Set.copyOf(HOT))) throw new IllegalStateException("hot routes and servlets differ");
         return context -> servlets.forEach((path, servlet) -> context.addServlet(path, servlet).addMapping(path));
     }

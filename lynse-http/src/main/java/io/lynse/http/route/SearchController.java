@@ -2,6 +2,8 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.SearchOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
@@ -27,9 +29,13 @@ final class SearchController {
     private static final int MAX_RESULTS_DEFAULT = 1000;
 
     private final Edge edge;
+    private final SearchOperations searches;
+    private final ReadOperations reads;
 
-    SearchController(Edge edge) {
+    SearchController(Edge edge, SearchOperations searches, ReadOperations reads) {
         this.edge = edge;
+        this.searches = searches;
+        this.reads = reads;
     }
 
     @PostMapping("/search_range")
@@ -39,7 +45,7 @@ final class SearchController {
         double threshold = body.real("threshold");
         int k = edge.limits().topK("max_results", body.natural("max_results", MAX_RESULTS_DEFAULT));
         var query = new Query(vector, new Query.Options(k, false, 0, OptionalDouble.of(threshold)).where(SearchRequest.condition(body.textOrNull("where"))));
-        Hits hits = edge.timed("/search_range", name, k, () -> edge.search(name, query, memory, reading, deadline)).hits();
+        Hits hits = edge.timed("/search_range", name, k, () -> ResponseLimit.check(() -> searches.search(name, query, memory, reading, deadline))).hits();
         var result = new TreeMap<String, @Nullable Object>();
         result.put("ids", hits.ids());
         result.put("distances", hits.scores());
@@ -54,11 +60,11 @@ final class SearchController {
         Query.Options options = new Query.Options(edge.limits().topK("k", body.natural("k", SearchRequest.K_DEFAULT)),
                 body.flag("return_fields", false), body.natural("nprobe", SearchRequest.BEAM_DEFAULT)).where(where);
         long start = System.nanoTime();
-        CollectionStats stats = edge.databases().stats(name, false, reading, deadline);
+        CollectionStats stats = reads.stats(name, false, reading, deadline);
         long asked = System.nanoTime();
         Integer matches = where == null ? null : count(name, where, memory, reading, deadline);
         long counted = System.nanoTime();
-        Hits hits = edge.search(name, new Query(vector, options), memory, reading, deadline).hits();
+        Hits hits = ResponseLimit.check(() -> searches.search(name, new Query(vector, options), memory, reading, deadline)).hits();
         long found = System.nanoTime();
 
         IndexMode mode = stats.info().indexMode() == null ? IndexMode.DEFAULT : stats.info().indexMode();
@@ -80,7 +86,7 @@ final class SearchController {
     /** @return rows that the filter selects; null: too many for their ids to be counted here */
     private @Nullable Integer count(CollectionName name, Condition where, RequestMemory memory, Reading reading, Deadline deadline) {
         try {
-            return edge.databases().read(name, new RowSelection.Where(where), false, false, memory, reading, deadline).size();
+            return reads.read(name, new RowSelection.Where(where), false, false, memory, reading, deadline).size();
         } catch (LynseException refused) {
             if (refused.error() instanceof LynseError.PayloadTooLarge || refused.error() instanceof LynseError.Overloaded) return null;
             throw refused;

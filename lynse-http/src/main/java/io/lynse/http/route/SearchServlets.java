@@ -1,7 +1,9 @@
 package io.lynse.http.route;
 
-import io.lynse.http.Databases.BatchAnswer;
-import io.lynse.http.Databases.SearchAnswer;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.SearchOperations.BatchSearchResult;
+import io.lynse.http.backend.SearchOperations.SearchResult;
+import io.lynse.http.backend.SearchOperations;
 import io.lynse.http.codec.BinaryAnswer;
 import io.lynse.http.codec.BinaryBody;
 import io.lynse.http.codec.JsonOut;
@@ -27,14 +29,20 @@ final class SearchServlets {
 
     private static final String MIXED = "all batch query vectors must have the same dimension";
 
-    private SearchServlets() {}
+    private final CatalogOperations catalog;
+    private final SearchOperations searches;
 
-    static Map<String, HotServlet> all(Edge edge) {
+    SearchServlets(CatalogOperations catalog, SearchOperations searches) {
+        this.catalog = catalog;
+        this.searches = searches;
+    }
+
+    Map<String, HotServlet> all(Edge edge) {
         return Map.of("/search", new Search(edge), "/search_binary", new SearchBinary(edge),
                 "/batch_search", new Batch(edge), "/batch_search_binary", new BatchBinary(edge));
     }
 
-    private static final class Search extends HotServlet {
+    private final class Search extends HotServlet {
         Search(Edge edge) {
             super(edge);
         }
@@ -42,15 +50,15 @@ final class SearchServlets {
         @Override
         void answer(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
             var search = SearchRequest.read(json(request), query(request), edge().limits());
-            SearchAnswer found = run(edge(), "/search", search, request, response, deadline);
-            Hits hits = Rounding.apply(edge().databases(), search.name(), found.hits(), search.rounding());
+            SearchResult found = run(edge(), "/search", search, request, response, deadline);
+            Hits hits = Rounding.apply(catalog, search.name(), found.hits(), search.rounding());
             JsonOut out = start(response, search.name(), 256 + 32 * hits.size()).raw(",\"items\":{\"fields\":");
             fields(out, hits, search.query().options()).raw(",\"ids\":").ids(hits.ids()).raw(",\"k\":").number(search.query().options().k());
             out.raw(",\"scores\":").floats(hits.scores()).raw(",\"vector_field\":\"default\"}}}").finish(response);
         }
     }
 
-    private static final class SearchBinary extends HotServlet {
+    private final class SearchBinary extends HotServlet {
         SearchBinary(Edge edge) {
             super(edge);
         }
@@ -59,14 +67,14 @@ final class SearchServlets {
         void answer(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
             QueryParameters parameters = query(request);
             var search = SearchRequest.read(parameters, binary(request), edge().limits());
-            SearchAnswer found = run(edge(), "/search_binary", search, request, response, deadline);
+            SearchResult found = run(edge(), "/search_binary", search, request, response, deadline);
             if (found.holdsTextIds()) BinaryAnswer.refuseTextIds();
-            Hits hits = Rounding.apply(edge().databases(), search.name(), found.hits(), search.rounding());
+            Hits hits = Rounding.apply(catalog, search.name(), found.hits(), search.rounding());
             BinaryAnswer.hits(hits, search.query().options().withFields(), binaryOut(response, 64 + 12 * hits.size())).finish(response);
         }
     }
 
-    private static final class Batch extends HotServlet {
+    private final class Batch extends HotServlet {
         Batch(Edge edge) {
             super(edge);
         }
@@ -104,12 +112,12 @@ final class SearchServlets {
             var name = new CollectionName(database, collection);
             Query.Options options = new Query.Options(edge().limits().topK("k", k), withFields, beam).where(where);
             Reading reading = ReadOptions.of(query(request), consistency, from);
-            BatchAnswer found = run(edge(), "/batch_search", name, queries, options, request, reading, deadline);
+            BatchSearchResult found = run(edge(), "/batch_search", name, queries, options, request, reading, deadline);
             ReadOptions.tell(reading, response);
             results(response, name, found, options).finish(response);
         }
 
-        private static JsonOut results(HttpServletResponse response, CollectionName name, BatchAnswer found, Query.Options options) throws IOException {
+        private static JsonOut results(HttpServletResponse response, CollectionName name, BatchSearchResult found, Query.Options options) throws IOException {
             JsonOut out = start(response, name, 256 + found.results().size() * 64).raw(",\"results\":[");
             String before = "";
             for (Hits hits : found.results()) {
@@ -121,7 +129,7 @@ final class SearchServlets {
         }
     }
 
-    private static final class BatchBinary extends HotServlet {
+    private final class BatchBinary extends HotServlet {
         BatchBinary(Edge edge) {
             super(edge);
         }
@@ -137,28 +145,29 @@ final class SearchServlets {
             Vectors queries = BinaryBody.widened(BinaryBody.vectors(body, "n_queries", count, dimension, BinaryBody.encoding(parameters)),
                     BodyFilter.memory(request));
             Reading reading = ReadOptions.of(parameters, null, null);
-            BatchAnswer found = run(edge(), "/batch_search_binary", name, queries, options, request, reading, deadline);
+            BatchSearchResult found = run(edge(), "/batch_search_binary", name, queries, options, request, reading, deadline);
             ReadOptions.tell(reading, response);
             if (found.holdsTextIds()) BinaryAnswer.refuseTextIds();
             BinaryAnswer.batch(found.results(), options.withFields(), binaryOut(response, 64 + 8 * count)).finish(response);
         }
     }
 
-    private static SearchAnswer run(Edge edge, String route, SearchRequest search, HttpServletRequest request, HttpServletResponse response,
+    private SearchResult run(Edge edge, String route, SearchRequest search, HttpServletRequest request, HttpServletResponse response,
             Deadline deadline) {
-        SearchAnswer found = edge.timed(route, search.name(), search.query().options().k(),
-                () -> edge.search(search.name(), search.query(), BodyFilter.memory(request), search.reading(), deadline));
+        SearchResult found = edge.timed(route, search.name(), search.query().options().k(),
+                () -> ResponseLimit.check(() -> searches.search(search.name(), search.query(), BodyFilter.memory(request), search.reading(), deadline)));
         ReadOptions.tell(search.reading(), response);
         return found;
     }
 
-    private static BatchAnswer run(Edge edge, String route, CollectionName name, Vectors queries, Query.Options options,
+    private BatchSearchResult run(Edge edge, String route, CollectionName name, Vectors queries, Query.Options options,
             HttpServletRequest request, Reading reading, Deadline deadline) {
         if (queries.count() == 0) {
-            edge.databases().describe(name); // a collection that is not there is an error even so
-            return new BatchAnswer(new ArrayList<>(), false);
+            catalog.describeCollection(name); // a collection that is not there is an error even so
+            return new BatchSearchResult(new ArrayList<>(), false);
         }
-        return edge.timed(route, name, options.k(), () -> edge.batchSearch(name, queries, options, BodyFilter.memory(request), reading, deadline));
+        return edge.timed(route, name, options.k(),
+                () -> ResponseLimit.check(() -> searches.batchSearch(name, queries, options, BodyFilter.memory(request), reading, deadline)));
     }
 
     private static JsonOut start(HttpServletResponse response, CollectionName name, int expected) throws IOException {

@@ -1,5 +1,7 @@
 package io.lynse.http.route;
 
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.http.codec.BinaryBody;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
@@ -21,16 +23,22 @@ import java.util.Map;
 /** Writes of rows, JSON or binary (wire contract 4.4, 5.4). */
 final class WriteServlets {
 
-    private WriteServlets() {}
+    private final CatalogOperations catalog;
+    private final WriteOperations writes;
 
-    static Map<String, HotServlet> all(Edge edge) {
+    WriteServlets(CatalogOperations catalog, WriteOperations writes) {
+        this.catalog = catalog;
+        this.writes = writes;
+    }
+
+    Map<String, HotServlet> all(Edge edge) {
         return Map.of("/add", new Json(edge, WriteKind.ADD), "/upsert", new Json(edge, WriteKind.UPSERT),
                 "/add_records_binary", new Records(edge, WriteKind.ADD, true), "/upsert_records_binary", new Records(edge, WriteKind.UPSERT, true),
                 "/add_binary_ids", new Records(edge, WriteKind.ADD, false), "/upsert_binary", new Records(edge, WriteKind.UPSERT, false),
                 "/bulk_add_binary", new Bulk(edge));
     }
 
-    private static final class Json extends HotServlet {
+    private final class Json extends HotServlet {
         private final WriteKind kind;
 
         Json(Edge edge, WriteKind kind) {
@@ -66,12 +74,12 @@ final class WriteServlets {
             if (vectors.count() == 0) throw Edge.invalid("vectors", "vectors cannot be empty");
             if (ids.size() != vectors.count()) throw Edge.invalid("ids", "ids length must match vectors length");
             if (fields != null && fields.count() != vectors.count()) throw Edge.invalid("fields", "fields length must match vectors length");
-            Ids written = write(edge(), name, kind, vectors, ids, fields == null ? FieldBlock.NONE : fields.block(), request, deadline);
+            Ids written = write(name, kind, vectors, ids, fields == null ? FieldBlock.NONE : fields.block(), request, deadline);
             Envelope.of(name).with("ids", written).send(response, 64 + 12 * written.size());
         }
     }
 
-    private static final class Records extends HotServlet {
+    private final class Records extends HotServlet {
         private final WriteKind kind;
         private final boolean alwaysIds;
 
@@ -92,12 +100,12 @@ final class WriteServlets {
             ElementType encoding = BinaryBody.encoding(parameters);
             BinaryBody.Items items = BinaryBody.items(binary(request), count, dimension, encoding, parameters);
             if (count == 0) throw Edge.invalid("ids", "ids cannot be empty");
-            Ids written = write(edge(), name, kind, items.vectors(), items.ids(), items.fields(), request, deadline);
+            Ids written = write(name, kind, items.vectors(), items.ids(), items.fields(), request, deadline);
             sendIds(response, name, written, returnIds);
         }
     }
 
-    private static final class Bulk extends HotServlet {
+    private final class Bulk extends HotServlet {
         Bulk(Edge edge) {
             super(edge);
         }
@@ -112,18 +120,18 @@ final class WriteServlets {
             Vectors vectors = BinaryBody.vectors(binary(request), "n_vectors", count, dimension, BinaryBody.encoding(parameters));
             Ids written;
             if (count == 0) {
-                edge().databases().describe(name); // nothing to write, yet the collection must be there
+                catalog.describeCollection(name); // nothing to write, yet the collection must be there
                 written = Ids.NONE;
             } else {
                 requireComponents(vectors);
-                written = edge().databases().write(name, new RowBatch(WriteKind.ADD, vectors, null, FieldBlock.NONE),
+                written = writes.write(name, new RowBatch(WriteKind.ADD, vectors, null, FieldBlock.NONE),
                         IdempotencyHeader.key(request), BodyFilter.memory(request), deadline);
             }
             sendIds(response, name, written, returnIds);
         }
     }
 
-    private static Ids write(Edge edge, CollectionName name, WriteKind kind, Vectors vectors, Ids ids, FieldBlock fields,
+    private Ids write(CollectionName name, WriteKind kind, Vectors vectors, Ids ids, FieldBlock fields,
             HttpServletRequest request, Deadline deadline) {
         requireComponents(vectors);
         RowId twice = DuplicateIds.find(ids);
@@ -131,7 +139,7 @@ final class WriteServlets {
             String what = kind == WriteKind.ADD ? "duplicate external id " : "duplicate id ";
             throw Edge.invalid("ids", "Invalid argument: " + what + twice + " within the same insert batch");
         }
-        return edge.databases().write(name, new RowBatch(kind, vectors, ids, fields), IdempotencyHeader.key(request), BodyFilter.memory(request), deadline);
+        return writes.write(name, new RowBatch(kind, vectors, ids, fields), IdempotencyHeader.key(request), BodyFilter.memory(request), deadline);
     }
 
     private static void requireComponents(Vectors vectors) {

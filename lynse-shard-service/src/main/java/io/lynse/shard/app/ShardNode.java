@@ -1,15 +1,15 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
-import io.lynse.http.Databases;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceFace;
+import io.lynse.http.backend.Backend;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.database.CollectionLimits;
-import io.lynse.shard.database.EngineDatabases;
+import io.lynse.shard.database.EngineBackend;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.FileCalls;
 import io.lynse.shard.grpc.GrpcSettings;
@@ -144,8 +144,8 @@ public class ShardNode {
     }
 
     @Bean
-    Databases databases(Engine engine, NodeMembership membership, HybridClock clock, HttpApiSettings api) {
-        return new EngineDatabases(
+    Backend backend(Engine engine, NodeMembership membership, HybridClock clock, HttpApiSettings api) {
+        return EngineBackend.create(
                 engine, membership, clock, new CollectionLimits(api.maxCollectionVectors(), api.maxCollectionVectorBytes()));
     }
 

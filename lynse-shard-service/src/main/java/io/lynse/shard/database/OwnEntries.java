@@ -6,12 +6,11 @@ import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.model.Reading;
 import io.lynse.shard.entry.AppliedWait;
 import io.lynse.shard.entry.Entry;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.storage.entry.Applied;
 import io.lynse.storage.entry.Applied.Result;
+import io.lynse.storage.entry.Applied;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
 
@@ -24,16 +23,6 @@ final class OwnEntries {
     OwnEntries(Engine engine, NodeMembership membership) {
         this.engine = engine;
         this.membership = membership;
-    }
-
-    /** Before anything is said of what is asked for: a member may not even know the collection. @throws LynseException as {@link NodeMembership#requireAlone} */
-    void requireAlone() {
-        membership.requireAlone();
-    }
-
-    /** @throws LynseException as {@link NodeMembership#tellWhatIsRead} */
-    void tellWhatIsRead(Reading reading) {
-        membership.tellWhatIsRead(reading);
     }
 
     /** Appends an entry, waits until it is applied, and throws what it was refused for. */

@@ -1,13 +1,14 @@
 package io.lynse.shard.database;
 
-import com.google.protobuf.MessageLite;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.backend.WriteOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.BatchRules;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
@@ -17,32 +18,38 @@ import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
-import io.lynse.storage.entry.Applied.RowsCompacted;
+import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.Applied.RowsWritten;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.Wire;
-import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.EntryType;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Writes of rows, as entries of this node's own log. */
-final class RowWrites {
+final class RowWrites implements WriteOperations {
 
     private final Engine engine;
+    private final NodeMembership membership;
+    private final EngineCatalog catalog;
     private final OwnEntries entries;
     private final HybridClock clock;
     private final CollectionLimits limits;
 
-    RowWrites(Engine engine, OwnEntries entries, HybridClock clock, CollectionLimits limits) {
+    RowWrites(Engine engine, NodeMembership membership, EngineCatalog catalog, OwnEntries entries, HybridClock clock, CollectionLimits limits) {
         this.engine = engine;
+        this.membership = membership;
+        this.catalog = catalog;
         this.entries = entries;
         this.clock = clock;
         this.limits = limits;
     }
 
-    Ids write(CollectionInfo collection, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
+    @Override
+    public Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
+        membership.requireAlone();
+        CollectionInfo collection = catalog.describeCollection(name);
         if (batch.count() == 0) return Ids.NONE;
         checkBatch(collection, batch);
         RequestId request = key == null ? nameless() : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
@@ -81,15 +88,13 @@ final class RowWrites {
         return ids.toList().stream().filter(id -> !engine.hasRow(collection, id)).count();
     }
 
-    void mark(CollectionId collection, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+    @Override
+    public void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+        membership.requireAlone();
+        CollectionId collection = catalog.collectionId(name);
         if (ids.size() == 0) return;
         RequestId request = key == null ? nameless() : new RequestId(key.writeId(collection, ""), RequestDigest.of(ids, deleted));
         entries.apply(EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request), deadline);
-    }
-
-    long compact(CollectionId collection, Deadline deadline) {
-        MessageLite compact = Compact.newBuilder().setCollectionId(collection.value()).build();
-        return OwnEntries.expect(RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline)).removed();
     }
 
     /** Of a request that has no key. */

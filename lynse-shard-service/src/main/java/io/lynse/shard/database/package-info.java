@@ -1,4 +1,4 @@
-/** The public API of one node: {@link io.lynse.http.Databases} over the engine. */
+/** Implements the HTTP API's {@link io.lynse.http.backend.Backend} on the engine of one node. */
 @NullMarked
 package io.lynse.shard.database;
 

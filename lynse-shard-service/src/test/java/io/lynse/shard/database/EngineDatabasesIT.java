@@ -8,7 +8,7 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.Databases;
+import io.lynse.http.backend.Backend;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -56,13 +56,13 @@ class EngineDatabasesIT {
     Path directory;
 
     private Engine engine;
-    private Databases databases;
+    private Backend backend;
 
     @BeforeEach
     void open() throws IOException {
         open(System.currentTimeMillis(), CollectionLimits.NONE);
-        databases.create("docs", false, soon());
-        databases.open(NAME, SPEC, false, soon());
+        backend.catalog().createDatabase("docs", false, soon());
+        backend.catalog().openCollection(NAME, SPEC, false, soon());
     }
 
     @AfterEach
@@ -73,10 +73,10 @@ class EngineDatabasesIT {
     @Test
     void generatedIdsFollowEveryRowThatEverWas() {
         add(Ids.of(List.of(RowId.of("first"), RowId.of("second"))), 2);
-        assertThat(databases.write(NAME, batch(WriteKind.ADD, null, 2), null, RequestMemory.unbounded(), soon()).toList()).containsExactly(RowId.of(2), RowId.of(3));
+        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, null, 2), null, RequestMemory.unbounded(), soon()).toList()).containsExactly(RowId.of(2), RowId.of(3));
         assertThat(head().ids().toList()).containsExactly(RowId.of("first"), RowId.of("second"), RowId.of(2), RowId.of(3));
         add(Ids.of(100), 1);
-        assertThat(databases.write(NAME, batch(WriteKind.ADD, null, 1), null, RequestMemory.unbounded(), soon()).toList()).containsExactly(RowId.of(101));
+        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, null, 1), null, RequestMemory.unbounded(), soon()).toList()).containsExactly(RowId.of(101));
     }
 
     @Test
@@ -93,9 +93,9 @@ class EngineDatabasesIT {
         var name = new CollectionName("docs", "raced");
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<CollectionInfo>> both = List.of(
-                    () -> databases.open(name, SPEC, false, soon()),
-                    () -> databases.open(name, SPEC, false, soon()),
-                    () -> databases.open(name, SPEC, false, soon()));
+                    () -> backend.catalog().openCollection(name, SPEC, false, soon()),
+                    () -> backend.catalog().openCollection(name, SPEC, false, soon()),
+                    () -> backend.catalog().openCollection(name, SPEC, false, soon()));
             var ids = clients.invokeAll(both).stream().map(opened -> opened.resultNow().id()).collect(Collectors.toSet());
             assertThat(ids).hasSize(1);
         }
@@ -103,40 +103,40 @@ class EngineDatabasesIT {
 
     @Test
     void anotherElementTypeIsRefusedAndTheStoredDimensionWins() {
-        databases.open(new CollectionName("docs", "half"), new CollectionSpec(3, ElementType.FLOAT16, "d"), false, soon());
-        assertThat(databases.open(new CollectionName("docs", "half"), new CollectionSpec(7, ElementType.FLOAT16, "e"), false, soon()))
+        backend.catalog().openCollection(new CollectionName("docs", "half"), new CollectionSpec(3, ElementType.FLOAT16, "d"), false, soon());
+        assertThat(backend.catalog().openCollection(new CollectionName("docs", "half"), new CollectionSpec(7, ElementType.FLOAT16, "e"), false, soon()))
                 .satisfies(stored -> assertThat(stored.dimension()).isEqualTo(3))
                 .satisfies(stored -> assertThat(stored.description()).isEqualTo("d"));
-        assertRefused("dtype float16 does not match requested dtype float32", () -> databases.open(new CollectionName("docs", "half"), SPEC, false, soon()));
+        assertRefused("dtype float16 does not match requested dtype float32", () -> backend.catalog().openCollection(new CollectionName("docs", "half"), SPEC, false, soon()));
     }
 
     @Test
     void aDroppedNameComesBackEmpty() {
         add(Ids.of(1), 1);
-        long before = databases.describe(NAME).id().value();
-        databases.open(NAME, SPEC, true, soon());
-        assertThat(databases.describe(NAME).id().value()).isGreaterThan(before);
-        assertThat(databases.stats(NAME, false, Reading.usual(), soon()).rows()).isZero();
+        long before = backend.catalog().describeCollection(NAME).id().value();
+        backend.catalog().openCollection(NAME, SPEC, true, soon());
+        assertThat(backend.catalog().describeCollection(NAME).id().value()).isGreaterThan(before);
+        assertThat(backend.reads().stats(NAME, false, Reading.usual(), soon()).rows()).isZero();
 
-        databases.create("docs", true, soon());
-        assertThat(databases.collections("docs")).isEmpty();
+        backend.catalog().createDatabase("docs", true, soon());
+        assertThat(backend.catalog().listCollections("docs")).isEmpty();
     }
 
     @Test
     void whatHasNoPossibleSuccessorIsNotDropped() {
         add(Ids.of(1), 1);
-        assertRefused("dim must be at most 16384", () -> databases.open(NAME, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, soon()));
-        assertThat(databases.stats(NAME, false, Reading.usual(), soon()).rows()).isOne();
+        assertRefused("dim must be at most 16384", () -> backend.catalog().openCollection(NAME, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, soon()));
+        assertThat(backend.reads().stats(NAME, false, Reading.usual(), soon()).rows()).isOne();
     }
 
     @Test
     void whatIsMissingIsNamed() {
-        assertError(new LynseError.NotFound("database", "nope"), () -> databases.collections("nope"));
-        assertError(new LynseError.NotFound("database", "nope"), () -> databases.open(new CollectionName("nope", "c"), SPEC, false, soon()));
-        assertError(new LynseError.NotFound("database", "nope"), () -> databases.exists(new CollectionName("nope", "c")));
-        assertError(new LynseError.NotFound("collection", "nope"), () -> databases.stats(new CollectionName("docs", "nope"), false, Reading.usual(), soon()));
-        databases.drop(new CollectionName("docs", "nope"), soon());
-        databases.drop("nope", soon());
+        assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().listCollections("nope"));
+        assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().openCollection(new CollectionName("nope", "c"), SPEC, false, soon()));
+        assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().collectionExists(new CollectionName("nope", "c")));
+        assertError(new LynseError.NotFound("collection", "nope"), () -> backend.reads().stats(new CollectionName("docs", "nope"), false, Reading.usual(), soon()));
+        backend.catalog().dropCollection(new CollectionName("docs", "nope"), soon());
+        backend.catalog().dropDatabase("nope", soon());
 
         add(Ids.of(1, 2), 2);
         assertRefused("external id 9 does not exist", () -> read(Ids.of(1, 1, 9)));
@@ -147,29 +147,29 @@ class EngineDatabasesIT {
     void badBatchesLeaveNoEntry() {
         add(Ids.of(1), 1);
         long before = engine.lastLsn().value();
-        assertRefused("not finite", () -> databases.write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, Float.NaN}), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), soon()));
+        assertRefused("not finite", () -> backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, Float.NaN}), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), soon()));
         assertThat(engine.lastLsn().value()).isEqualTo(before);
         assertRefused("external id 1 already exists", () -> add(Ids.of(2, 1), 2));
-        assertRefused("Dimension mismatch: expected 2, got 3", () -> databases.write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[3]), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), soon()));
-        assertThat(databases.stats(NAME, false, Reading.usual(), soon()).rows()).isEqualTo(1);
+        assertRefused("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[3]), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), soon()));
+        assertThat(backend.reads().stats(NAME, false, Reading.usual(), soon()).rows()).isEqualTo(1);
     }
 
     @Test
     void anApproximateIndexWantsRows() {
         IndexMode hnsw = IndexMode.parse("HNSW-L2").orElseThrow();
-        assertError(new LynseError.EmptyCollection("articles"), () -> databases.setIndex(NAME, hnsw, IndexParameters.NONE, soon()));
+        assertError(new LynseError.EmptyCollection("articles"), () -> backend.maintenance().setIndex(NAME, hnsw, IndexParameters.NONE, soon()));
         add(Ids.of(1), 1);
-        databases.setIndex(NAME, hnsw, new IndexParameters(Map.of(IndexParameter.M, 16)), soon());
-        assertThat(databases.describe(NAME).indexMode()).isEqualTo(hnsw);
-        databases.setIndex(NAME, null, IndexParameters.NONE, soon());
-        assertThat(databases.describe(NAME).indexMode()).isNull();
+        backend.maintenance().setIndex(NAME, hnsw, new IndexParameters(Map.of(IndexParameter.M, 16)), soon());
+        assertThat(backend.catalog().describeCollection(NAME).indexMode()).isEqualTo(hnsw);
+        backend.maintenance().setIndex(NAME, null, IndexParameters.NONE, soon());
+        assertThat(backend.catalog().describeCollection(NAME).indexMode()).isNull();
     }
 
     @Test
     void anIndexIsBuiltWhenTheCallReturns() {
         add(Ids.range(0, 3_000), 3_000);
-        databases.setIndex(NAME, IndexMode.parse("HNSW-COS").orElseThrow(), IndexParameters.NONE, soon());
-        IndexState state = engine.indexState(databases.describe(NAME).id());
+        backend.maintenance().setIndex(NAME, IndexMode.parse("HNSW-COS").orElseThrow(), IndexParameters.NONE, soon());
+        IndexState state = engine.indexState(backend.catalog().describeCollection(NAME).id());
         assertThat(state).isEqualTo(new IndexState(IndexState.Phase.READY, 3_000, 3_000, null));
         assertThat(engine.indexBuilds().completed()).isEqualTo(1);
     }
@@ -177,12 +177,12 @@ class EngineDatabasesIT {
     @Test
     void deletedRowsAreNotFoundUntilTheyAreRestored() {
         add(Ids.of(1, 2), 2);
-        databases.mark(NAME, Ids.of(1, 77), true, null, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1, 77), true, null, soon());
         assertThat(search()).containsExactly(RowId.of(2));
-        databases.mark(NAME, Ids.of(1), false, null, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1), false, null, soon());
         assertThat(new HashSet<>(search())).containsExactlyInAnyOrder(RowId.of(1), RowId.of(2));
-        databases.mark(NAME, Ids.of(1), true, null, soon());
-        assertThat(databases.compact(NAME, soon())).isEqualTo(1);
+        backend.writes().setDeleted(NAME, Ids.of(1), true, null, soon());
+        assertThat(backend.maintenance().compact(NAME, soon())).isEqualTo(1);
         add(Ids.of(1), 1);
         assertThat(head().ids().toList()).containsExactly(RowId.of(2), RowId.of(1));
     }
@@ -194,8 +194,8 @@ class EngineDatabasesIT {
         open(System.currentTimeMillis(), new CollectionLimits(3, 0));
         assertRefused("collection vector count 4 would exceed server max_collection_vectors 3", () -> add(Ids.of(3, 4), 2));
         add(Ids.of(3), 1);
-        databases.write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 3), 3), null, RequestMemory.unbounded(), soon());
-        assertRefused("collection vector count 4", () -> databases.write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 4), 3), null, RequestMemory.unbounded(), soon()));
+        backend.writes().write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 3), 3), null, RequestMemory.unbounded(), soon());
+        assertRefused("collection vector count 4", () -> backend.writes().write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 4), 3), null, RequestMemory.unbounded(), soon()));
         engine.close();
         open(System.currentTimeMillis(), new CollectionLimits(0, 31));
         assertRefused("collection vector bytes 32 would exceed server max_collection_vector_bytes 31", () -> add(Ids.of(4), 1));
@@ -204,11 +204,11 @@ class EngineDatabasesIT {
     private void open(long wallMillis, CollectionLimits limits) throws IOException {
         engine = Engine.open(EngineSettings.of(directory));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
-        databases = new EngineDatabases(engine, membership, new HybridClock(() -> wallMillis), limits);
+        backend = EngineBackend.create(engine, membership, new HybridClock(() -> wallMillis), limits);
     }
 
     private void add(Ids ids, int count) {
-        assertThat(databases.write(NAME, batch(WriteKind.ADD, ids, count), null, RequestMemory.unbounded(), soon()).toList()).isEqualTo(ids.toList());
+        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, ids, count), null, RequestMemory.unbounded(), soon()).toList()).isEqualTo(ids.toList());
     }
 
     private static RowBatch batch(WriteKind kind, @Nullable Ids ids, int count) {
@@ -217,15 +217,15 @@ class EngineDatabasesIT {
     }
 
     private Rows head() {
-        return databases.read(NAME, new RowSelection.Head(10), true, true, RequestMemory.unbounded(), Reading.usual(), soon());
+        return backend.reads().read(NAME, new RowSelection.Head(10), true, true, RequestMemory.unbounded(), Reading.usual(), soon());
     }
 
     private Rows read(Ids ids) {
-        return databases.read(NAME, new RowSelection.ById(ids), true, true, RequestMemory.unbounded(), Reading.usual(), soon());
+        return backend.reads().read(NAME, new RowSelection.ById(ids), true, true, RequestMemory.unbounded(), Reading.usual(), soon());
     }
 
     private List<RowId> search() {
-        return databases.search(NAME, new Query(new float[] {1, 1}, new Query.Options(10, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().ids().toList();
+        return backend.search().search(NAME, new Query(new float[] {1, 1}, new Query.Options(10, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().ids().toList();
     }
 
     private static Deadline soon() {

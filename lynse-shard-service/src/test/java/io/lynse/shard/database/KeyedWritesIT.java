@@ -7,7 +7,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.Databases;
+import io.lynse.http.backend.Backend;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
@@ -49,13 +49,13 @@ class KeyedWritesIT {
     Path directory;
 
     private Engine engine;
-    private Databases databases;
+    private Backend backend;
 
     @BeforeEach
     void create() throws IOException {
         open(CollectionLimits.NONE);
-        databases.create("docs", false, soon());
-        databases.open(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), false, soon());
+        backend.catalog().createDatabase("docs", false, soon());
+        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), false, soon());
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class KeyedWritesIT {
         for (int i = 0; i < 2; i++) {
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(1, 3), 2, KEY));
             assertError(new LynseError.KeyReused(), () -> write(null, 2, KEY));
-            assertError(new LynseError.KeyReused(), () -> databases.mark(NAME, Ids.of(1), true, KEY, soon()));
+            assertError(new LynseError.KeyReused(), () -> backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, soon()));
             reopen(CollectionLimits.NONE);
         }
         assertThat(rows()).isEqualTo(2);
@@ -104,14 +104,14 @@ class KeyedWritesIT {
     void aRefusalDecidedByWhatIsStoredIsRememberedAndAMistakeOfTheCallerTakesNoKey() {
         write(Ids.of(1), 1, null);
         assertRefused("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
-        databases.mark(NAME, Ids.of(1), true, null, soon());
-        databases.compact(NAME, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1), true, null, soon());
+        backend.maintenance().compact(NAME, soon());
         assertRefused("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
         var broken = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {Float.NaN, 1}), Ids.of(5), FieldBlock.NONE);
         var longer = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2, 3}), Ids.of(5), FieldBlock.NONE);
         var other = new IdempotencyKey("other");
-        assertRefused("not finite", () -> databases.write(NAME, broken, other, RequestMemory.unbounded(), soon()));
-        assertRefused("Dimension mismatch: expected 2, got 3", () -> databases.write(NAME, longer, other, RequestMemory.unbounded(), soon()));
+        assertRefused("not finite", () -> backend.writes().write(NAME, broken, other, RequestMemory.unbounded(), soon()));
+        assertRefused("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, longer, other, RequestMemory.unbounded(), soon()));
         assertRefused("duplicate external id 5", () -> write(Ids.of(5, 5), 2, other));
         assertThat(write(Ids.of(5), 1, other)).isEqualTo(Ids.of(5));
     }
@@ -128,7 +128,7 @@ class KeyedWritesIT {
     @Test
     void aCollectionOfTheSameNameDoesNotKnowTheKeysOfTheOneBefore() {
         write(Ids.of(1), 1, KEY);
-        databases.open(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), true, soon());
+        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), true, soon());
         assertThat(write(Ids.of(2), 1, KEY)).isEqualTo(Ids.of(2));
         assertThat(rows()).isEqualTo(1);
     }
@@ -136,10 +136,10 @@ class KeyedWritesIT {
     @Test
     void aLateRepeatDoesNotUndoWhatCameAfter() {
         write(Ids.of(1), 1, null);
-        databases.mark(NAME, Ids.of(1), true, KEY, soon());
-        databases.mark(NAME, Ids.of(1), false, null, soon());
-        databases.mark(NAME, Ids.of(1), true, KEY, soon());
-        assertThat(databases.read(NAME, new RowSelection.Deleted(), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isZero();
+        backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1), false, null, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, soon());
+        assertThat(backend.reads().read(NAME, new RowSelection.Deleted(), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isZero();
     }
 
     private void reopen(CollectionLimits limits) throws IOException {
@@ -150,16 +150,16 @@ class KeyedWritesIT {
     private void open(CollectionLimits limits) throws IOException {
         engine = Engine.open(EngineSettings.of(directory));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
-        databases = new EngineDatabases(engine, membership, new HybridClock(System::currentTimeMillis), limits);
+        backend = EngineBackend.create(engine, membership, new HybridClock(System::currentTimeMillis), limits);
     }
 
     private Ids write(@Nullable Ids ids, int count, @Nullable IdempotencyKey key) {
         float[][] vectors = IntStream.range(0, count).mapToObj(row -> new float[] {row, 1}).toArray(float[][]::new);
-        return databases.write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.NONE), key, RequestMemory.unbounded(), soon());
+        return backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.NONE), key, RequestMemory.unbounded(), soon());
     }
 
     private long rows() {
-        return databases.stats(NAME, false, Reading.usual(), soon()).rows();
+        return backend.reads().stats(NAME, false, Reading.usual(), soon()).rows();
     }
 
     private static Deadline soon() {

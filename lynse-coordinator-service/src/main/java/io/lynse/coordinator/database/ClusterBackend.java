@@ -1,0 +1,30 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CollectionService;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.search.ReadService;
+import io.lynse.coordinator.search.SearchService;
+import io.lynse.coordinator.write.WriteService;
+import io.lynse.http.backend.Backend;
+
+/** Assembles the {@link Backend} of a coordinator. */
+public final class ClusterBackend {
+
+    private ClusterBackend() {}
+
+    public static Backend create(
+            MetadataAuthority authority,
+            Catalog catalog,
+            CollectionService collections,
+            WriteService writes,
+            SearchService searches,
+            ReadService reads) {
+        return new Backend(
+                new ClusterCatalog(authority, catalog, collections, reads),
+                new ClusterWrites(catalog, writes, reads),
+                new ClusterSearch(catalog, searches),
+                new ClusterReads(catalog, reads),
+                new ClusterMaintenance(authority, catalog, collections, reads));
+    }
+}

@@ -1,0 +1,105 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CollectionService;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.search.ReadService;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.CollectionStats;
+import io.lynse.model.Deadline;
+import io.lynse.model.Reading;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the catalog from the cluster metadata, and changes it through {@link CollectionService}. */
+final class ClusterCatalog implements CatalogOperations {
+
+    private final MetadataAuthority authority;
+    private final Catalog catalog;
+    private final CollectionService collections;
+    private final ReadService reads;
+
+    ClusterCatalog(MetadataAuthority authority, Catalog catalog, CollectionService collections, ReadService reads) {
+        this.authority = authority;
+        this.catalog = catalog;
+        this.collections = collections;
+        this.reads = reads;
+    }
+
+    @Override
+    public List<String> listDatabases() {
+        return List.copyOf(authority.image().databases());
+    }
+
+    @Override
+    public boolean databaseExists(String database) {
+        return catalog.hasDatabase(database);
+    }
+
+    @Override
+    public void createDatabase(String database, boolean dropIfExists, Deadline deadline) {
+        collections.createDatabase(database, dropIfExists, deadline);
+    }
+
+    @Override
+    public void dropDatabase(String database, Deadline deadline) {
+        boolean _ = collections.dropDatabase(database, deadline);
+    }
+
+    /** Of a database that does not exist: none, as a coordinator always answered (wire contract 10.1). */
+    @Override
+    public List<CollectionInfo> listCollections(String database) {
+        return authority.image().collectionsOf(database).stream().map(CollectionImage::info).toList();
+    }
+
+    @Override
+    public boolean collectionExists(CollectionName name) {
+        return catalog.find(name).isPresent();
+    }
+
+    @Override
+    public CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+        return collections.open(name, spec, dropIfExists, deadline).info();
+    }
+
+    @Override
+    public CollectionInfo describeCollection(CollectionName name) {
+        return catalog.require(name).info();
+    }
+
+    @Override
+    public void dropCollection(CollectionName name, Deadline deadline) {
+        boolean _ = collections.drop(name, deadline);
+    }
+
+    @Override
+    public void updateDescription(CollectionName name, String description, Deadline deadline) {
+        catalog.on(name, collection -> {
+            collections.updateDescription(collection, description, deadline);
+            return true;
+        });
+    }
+
+    /** Every integer routes alike here, so there is no lock-in to report: only whether binary answers can name all rows (wire contract 6.4). */
+    @Override
+    public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
+        CollectionStats stats = catalog.on(name, collection -> reads.stats(collection, false, Reading.usual(), deadline));
+        if (stats.rowsEver() == 0) return new IntegerRouting(true, null);
+        return new IntegerRouting(true, stats.holdsTextIds() ? "external" : "internal");
+    }
+
+    @Override
+    public Map<String, Object> extraConfig(CollectionName name) {
+        CollectionImage collection = catalog.require(name);
+        var extra = new HashMap<String, Object>();
+        extra.put("next_id", collection.nextId());
+        extra.put("bucket_count", collection.table().bucketCount());
+        extra.put("bucket_to_group", collection.table().names());
+        return extra;
+    }
+}

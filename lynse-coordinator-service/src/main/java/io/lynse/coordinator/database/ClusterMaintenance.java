@@ -1,0 +1,80 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CollectionService;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.search.ReadService;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionStats;
+import io.lynse.model.Deadline;
+import io.lynse.model.IndexMode;
+import io.lynse.model.IndexParameters;
+import io.lynse.model.Reading;
+import io.lynse.model.ShardGroupId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs index and storage operations on every shard group of a collection. */
+final class ClusterMaintenance implements MaintenanceOperations {
+
+    private static final JsonMapper JSON = JsonMapper.shared();
+
+    private final MetadataAuthority authority;
+    private final Catalog catalog;
+    private final CollectionService collections;
+    private final ReadService reads;
+
+    ClusterMaintenance(MetadataAuthority authority, Catalog catalog, CollectionService collections, ReadService reads) {
+        this.authority = authority;
+        this.catalog = catalog;
+        this.collections = collections;
+        this.reads = reads;
+    }
+
+    @Override
+    public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
+        catalog.on(name, collection -> {
+            // An empty group is no obstacle, an empty collection is.
+            if (mode != null && mode.approximate() && reads.stats(collection, false, Reading.usual(), deadline).rows() == 0) {
+                throw new LynseException(new LynseError.EmptyCollection(name.collection()));
+            }
+            collections.setIndex(collection, mode, JSON.writeValueAsString(parameters.byName()), deadline);
+            return true;
+        });
+    }
+
+    @Override
+    public long compact(CollectionName name, Deadline deadline) {
+        return catalog.on(name, collection -> collections.compact(collection, deadline));
+    }
+
+    /** Every acknowledged write is in a forced log already; only a checkpoint has something left to do. */
+    @Override
+    public void persist(CollectionName name, Durability durability, Deadline deadline) {
+        catalog.on(name, collection -> {
+            if (durability == Durability.CHECKPOINT) collections.checkpoint(collection, deadline);
+            return true;
+        });
+    }
+
+    @Override
+    public StoragePath storagePath(CollectionName name, Deadline deadline) {
+        return catalog.on(name, collection -> storagePath(collection, deadline));
+    }
+
+    private StoragePath storagePath(CollectionImage collection, Deadline deadline) {
+        List<CollectionStats> stats = reads.perGroup(collection, false, Reading.usual(), deadline);
+        var paths = new ArrayList<GroupPath>();
+        for (int i = 0; i < stats.size(); i++) {
+            ShardGroupId group = collection.table().groups().get(i);
+            paths.add(new GroupPath(group.value(), authority.image().group(group).primary().uri(), stats.get(i).path()));
+        }
+        return new StoragePath(null, paths);
+    }
+}

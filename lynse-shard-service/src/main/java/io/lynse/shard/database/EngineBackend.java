@@ -1,0 +1,28 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.http.backend.Backend;
+import io.lynse.model.HybridClock;
+import io.lynse.shard.membership.NodeMembership;
+
+/**
+ * Assembles the {@link Backend} of a shard node. Reads go to the engine. On a standalone node, writes and schema changes
+ * become log entries. A cluster member rejects them with an error that names its coordinator.
+ */
+public final class EngineBackend {
+
+    private EngineBackend() {}
+
+    /** @param clock gives the order stamps of accepted rows; it is set ahead of every stored one here */
+    public static Backend create(Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
+        clock.observe(engine.largestStamp());
+        var entries = new OwnEntries(engine, membership);
+        var catalog = new EngineCatalog(engine, membership, entries);
+        return new Backend(
+                catalog,
+                new RowWrites(engine, membership, catalog, entries, clock, limits),
+                new EngineSearch(engine, membership, catalog),
+                new EngineReads(engine, membership, catalog),
+                new EngineMaintenance(engine, membership, catalog, entries));
+    }
+}

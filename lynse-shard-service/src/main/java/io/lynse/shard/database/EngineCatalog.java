@@ -1,0 +1,165 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.catalog.Catalog;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.Deadline;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.Applied.CollectionChanged;
+import io.lynse.wire.Wire;
+import io.lynse.wire.v1.CreateCollection;
+import io.lynse.wire.v1.CreateDatabase;
+import io.lynse.wire.v1.DropCollection;
+import io.lynse.wire.v1.DropDatabase;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.UpdateCollection;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the engine's catalog, and changes it by log entries. */
+final class EngineCatalog implements CatalogOperations {
+
+    private static final String DROPPED_NOT_RECREATED = "what was there is dropped, and nothing is in its place yet";
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final OwnEntries entries;
+
+    EngineCatalog(Engine engine, NodeMembership membership, OwnEntries entries) {
+        this.engine = engine;
+        this.membership = membership;
+        this.entries = entries;
+    }
+
+    @Override
+    public List<String> listDatabases() {
+        return engine.catalog().databases();
+    }
+
+    @Override
+    public boolean databaseExists(String database) {
+        return engine.catalog().hasDatabase(database);
+    }
+
+    @Override
+    public void createDatabase(String database, boolean dropIfExists, Deadline deadline) {
+        boolean replaced = databaseExists(database);
+        if (replaced && !dropIfExists) return;
+        if (replaced) dropDatabase(database, deadline);
+        try {
+            entries.apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(database).build(), deadline);
+        } catch (LynseException failed) {
+            throw replaced ? failed.after(DROPPED_NOT_RECREATED) : failed;
+        }
+    }
+
+    @Override
+    public void dropDatabase(String database, Deadline deadline) {
+        membership.requireAlone();
+        if (!databaseExists(database)) return;
+        entries.apply(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(database).build(), deadline);
+    }
+
+    @Override
+    public List<CollectionInfo> listCollections(String database) {
+        Catalog catalog = engine.catalog();
+        requireDatabase(catalog, database);
+        return catalog.collections(database);
+    }
+
+    @Override
+    public boolean collectionExists(CollectionName name) {
+        Catalog catalog = engine.catalog();
+        requireDatabase(catalog, name.database());
+        return catalog.find(name).isPresent();
+    }
+
+    @Override
+    public CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+        Catalog catalog = engine.catalog();
+        CollectionInfo existing = catalog.find(name).orElse(null);
+        if (existing == null || dropIfExists) membership.requireAlone();
+        requireDatabase(catalog, name.database());
+        if (existing != null) {
+            if (!dropIfExists) return requireSameElementType(existing, spec);
+            spec.requirePossible(); // before the old one is gone
+            dropCollection(name, deadline);
+        }
+        try {
+            return createCollection(name, spec, deadline);
+        } catch (LynseException failed) {
+            throw existing != null ? failed.after(DROPPED_NOT_RECREATED) : failed;
+        }
+    }
+
+    private CollectionInfo createCollection(CollectionName name, CollectionSpec spec, Deadline deadline) {
+        var create = CreateCollection.newBuilder()
+                .setDatabase(name.database())
+                .setCollection(name.collection())
+                .setDimension(spec.dimension())
+                .setElementType(Wire.elementType(spec.elementType()));
+        if (spec.description() != null) create.setDescription(spec.description());
+        try {
+            return OwnEntries.expect(CollectionChanged.class, entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline)).info();
+        } catch (LynseException raced) {
+            // Another client was faster: what it created is opened.
+            if (raced.error() instanceof LynseError.AlreadyExists) return requireSameElementType(describeCollection(name), spec);
+            throw raced;
+        }
+    }
+
+    private static CollectionInfo requireSameElementType(CollectionInfo existing, CollectionSpec spec) {
+        if (existing.elementType() == spec.elementType()) return existing;
+        throw new LynseException(LynseError.invalid("dtypes", "Invalid argument: collection vector dtype "
+                + existing.elementType().text() + " does not match requested dtype " + spec.elementType().text()));
+    }
+
+    @Override
+    public CollectionInfo describeCollection(CollectionName name) {
+        Catalog catalog = engine.catalog();
+        requireDatabase(catalog, name.database());
+        return catalog.find(name).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", name.collection())));
+    }
+
+    @Override
+    public void dropCollection(CollectionName name, Deadline deadline) {
+        membership.requireAlone();
+        Catalog catalog = engine.catalog();
+        requireDatabase(catalog, name.database());
+        CollectionInfo existing = catalog.find(name).orElse(null);
+        if (existing == null) return;
+        entries.apply(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(existing.id().value()).build(), deadline);
+    }
+
+    @Override
+    public void updateDescription(CollectionName name, String description, Deadline deadline) {
+        membership.requireAlone();
+        var update = UpdateCollection.newBuilder().setCollectionId(collectionId(name).value()).setDescription(description);
+        entries.apply(EntryType.UPDATE_COLLECTION, update.build(), deadline);
+    }
+
+    /** A node must not have the key: with it the client would take the node for a cluster. */
+    @Override
+    public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
+        return IntegerRouting.ABSENT;
+    }
+
+    @Override
+    public Map<String, Object> extraConfig(CollectionName name) {
+        return Map.of();
+    }
+
+    CollectionId collectionId(CollectionName name) {
+        return describeCollection(name).id();
+    }
+
+    private static void requireDatabase(Catalog catalog, String database) {
+        if (!catalog.hasDatabase(database)) throw new LynseException(new LynseError.NotFound("database", database));
+    }
+}

@@ -1,0 +1,80 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.IndexMode;
+import io.lynse.model.IndexParameters;
+import io.lynse.shard.entry.IndexWait;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.Applied.RowsCompacted;
+import io.lynse.wire.IndexWire;
+import io.lynse.wire.v1.Compact;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.IndexSetting;
+import io.lynse.wire.v1.UpdateCollection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs index and storage operations on this node. */
+final class EngineMaintenance implements MaintenanceOperations {
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final EngineCatalog catalog;
+    private final OwnEntries entries;
+
+    EngineMaintenance(Engine engine, NodeMembership membership, EngineCatalog catalog, OwnEntries entries) {
+        this.engine = engine;
+        this.membership = membership;
+        this.catalog = catalog;
+        this.entries = entries;
+    }
+
+    /**
+     * The wish is recorded in the log, and carried out in the background. Searches are exact until it is.
+     * @throws LynseException OutcomeUnknown: the build goes on; Conflict: this node cannot build it
+     */
+    @Override
+    public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
+        membership.requireAlone();
+        CollectionId collection = catalog.collectionId(name);
+        var setting = IndexSetting.newBuilder();
+        if (mode != null) {
+            if (mode.approximate() && engine.stats(collection, false).rows() == 0) {
+                throw new LynseException(new LynseError.EmptyCollection(name.collection()));
+            }
+            setting.setMode(mode.text()).setParameters(IndexWire.message(parameters));
+        }
+        entries.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(collection.value()).setIndex(setting).build(), deadline);
+        IndexState state = IndexWait.until(engine.indexBuilt(collection), deadline).orElseThrow(() -> new LynseException(
+                new LynseError.OutcomeUnknown("the index " + (mode == null ? "" : mode.text() + " ") + "is not built yet ("
+                        + engine.indexState(collection).text() + "); the build goes on")));
+        IndexState.Problem problem = state.problem();
+        if (state.phase() == IndexState.Phase.FAILED && problem != null) throw new LynseException(new LynseError.Conflict("no index is built, searches stay exact: " + problem.text()));
+    }
+
+    @Override
+    public long compact(CollectionName name, Deadline deadline) {
+        membership.requireAlone();
+        Compact compact = Compact.newBuilder().setCollectionId(catalog.collectionId(name).value()).build();
+        return OwnEntries.expect(RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline)).removed();
+    }
+
+    /** What was acknowledged is in the forced log already; only a checkpoint has something left to do. */
+    @Override
+    public void persist(CollectionName name, Durability durability, Deadline deadline) {
+        catalog.describeCollection(name);
+        if (durability == Durability.CHECKPOINT) engine.checkpoint();
+    }
+
+    @Override
+    public StoragePath storagePath(CollectionName name, Deadline deadline) {
+        return new StoragePath(engine.stats(catalog.collectionId(name), false).path(), List.of());
+    }
+}

@@ -1,0 +1,60 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionStats;
+import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.Reading;
+import io.lynse.model.RowId;
+import io.lynse.model.RowSelection;
+import io.lynse.model.Rows;
+import io.lynse.shard.membership.NodeMembership;
+import java.util.HashSet;
+
+/** Reads and counts the rows of this node. */
+final class EngineReads implements ReadOperations {
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final EngineCatalog catalog;
+
+    EngineReads(Engine engine, NodeMembership membership, EngineCatalog catalog) {
+        this.engine = engine;
+        this.membership = membership;
+        this.catalog = catalog;
+    }
+
+    @Override
+    public Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {
+        membership.tellWhatIsRead(reading);
+        Rows rows = engine.read(catalog.collectionId(name), selection, withVectors, withFields, memory, deadline);
+        if (selection instanceof RowSelection.ById(Ids wanted)) requireAllFound(wanted, rows);
+        return rows;
+    }
+
+    /** The engine leaves out what it does not have; a client that names a row wants to hear of it. */
+    private static void requireAllFound(Ids wanted, Rows rows) {
+        if (rows.size() == wanted.size()) return;
+        var found = new HashSet<>(rows.ids().toList());
+        for (RowId id : wanted.toList()) {
+            if (!found.contains(id)) throw new LynseException(LynseError.invalid("ids", "Invalid argument: external id " + id + " does not exist"));
+        }
+    }
+
+    @Override
+    public boolean hasRow(CollectionName name, Ids id, Reading reading, Deadline deadline) {
+        membership.tellWhatIsRead(reading);
+        return engine.hasRow(catalog.collectionId(name), id.get(0));
+    }
+
+    @Override
+    public CollectionStats stats(CollectionName name, boolean withFieldNames, Reading reading, Deadline deadline) {
+        membership.tellWhatIsRead(reading);
+        return engine.stats(catalog.collectionId(name), withFieldNames);
+    }
+}

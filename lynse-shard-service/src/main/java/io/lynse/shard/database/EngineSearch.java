@@ -1,0 +1,40 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.http.backend.SearchOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.Query;
+import io.lynse.model.Reading;
+import io.lynse.model.Vectors;
+import io.lynse.shard.membership.NodeMembership;
+
+/** Searches the collections of this node. */
+final class EngineSearch implements SearchOperations {
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final EngineCatalog catalog;
+
+    EngineSearch(Engine engine, NodeMembership membership, EngineCatalog catalog) {
+        this.engine = engine;
+        this.membership = membership;
+        this.catalog = catalog;
+    }
+
+    @Override
+    public SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
+        membership.tellWhatIsRead(reading);
+        CollectionId collection = catalog.collectionId(name);
+        return new SearchResult(engine.search(collection, query, memory, deadline), engine.stats(collection, false).holdsTextIds());
+    }
+
+    @Override
+    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
+        membership.tellWhatIsRead(reading);
+        CollectionId collection = catalog.collectionId(name);
+        return new BatchSearchResult(engine.batchSearch(collection, queries, options, memory, deadline), engine.stats(collection, false).holdsTextIds());
+    }
+}
