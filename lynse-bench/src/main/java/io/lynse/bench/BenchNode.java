@@ -6,7 +6,7 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Epoch;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.storage.entry.Applied;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
@@ -54,8 +54,8 @@ final class BenchNode implements AutoCloseable {
 
     /** Makes the collection of an empty engine. */
     private void create(int dimension, ElementType elements) {
-        apply(Entry.of(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(DATABASE).build()));
-        apply(Entry.of(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder()
+        apply(EncodedEntry.of(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(DATABASE).build()));
+        apply(EncodedEntry.of(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder()
                 .setDatabase(DATABASE).setCollection("rows").setDimension(dimension).setElementType(Wire.elementType(elements))
                 .setIndexMode(EXACT).build()));
     }
@@ -86,18 +86,18 @@ final class BenchNode implements AutoCloseable {
     }
 
     /** Waits until the entry is applied. @throws BenchFailed if it was refused */
-    void apply(Entry entry) {
+    void apply(EncodedEntry entry) {
         check(send(entry).join());
     }
 
     void apply(EntryType type, MessageLite message) {
-        apply(Entry.of(type, message));
+        apply(EncodedEntry.of(type, message));
     }
 
     /** Waits until all entries are applied. */
-    void applyAll(List<Entry> entries) {
+    void applyAll(List<EncodedEntry> entries) {
         var waiting = new ArrayDeque<CompletableFuture<Applied>>();
-        for (Entry entry : entries) {
+        for (EncodedEntry entry : entries) {
             if (waiting.size() == UNDER_WAY) check(waiting.remove().join());
             waiting.add(send(entry));
         }
@@ -144,7 +144,7 @@ final class BenchNode implements AutoCloseable {
         return EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)); // checkpoints come when they are measured
     }
 
-    private CompletableFuture<Applied> send(Entry entry) {
+    private CompletableFuture<Applied> send(EncodedEntry entry) {
         return engine.submit(EPOCH, entry.type(), entry.version(), entry.payload());
     }
 

@@ -7,7 +7,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MarkRows;
@@ -31,18 +31,18 @@ final class BenchRequests {
     }
 
     /** Every row once, in float32, with its fields. @param firstId the rows' numbers count from there */
-    List<Entry> add(long firstId) {
+    List<EncodedEntry> add(long firstId) {
         return batches(WriteKind.ADD, firstId, 0);
     }
 
     /** Rows that were added from id 0 on, each with its neighbour's vector. */
-    List<Entry> upsertAll() {
+    List<EncodedEntry> upsertAll() {
         return batches(WriteKind.UPSERT, 0, 1);
     }
 
     /** One new row per request, with ids above those of all rows. */
-    List<Entry> single(int count) {
-        var entries = new ArrayList<Entry>();
+    List<EncodedEntry> single(int count) {
+        var entries = new ArrayList<EncodedEntry>();
         for (int i = 0; i < count; i++) {
             int row = i % data.rows().count();
             entries.add(write(WriteKind.ADD, Ids.range(data.rows().count() + (long) i, 1), new int[] {row}, new int[] {row}));
@@ -51,17 +51,17 @@ final class BenchRequests {
     }
 
     /** Tombstones for every row. */
-    List<Entry> deleteAll() {
-        var entries = new ArrayList<Entry>();
+    List<EncodedEntry> deleteAll() {
+        var entries = new ArrayList<EncodedEntry>();
         for (int from = 0; from < data.rows().count(); from += BATCH) {
             var rows = MarkRows.newBuilder().setCollectionId(BenchNode.COLLECTION.value()).setIds(Wire.ids(Ids.range(from, count(from)))).setDeleted(true);
-            entries.add(Entry.of(EntryType.MARK_ROWS, rows.build()));
+            entries.add(EncodedEntry.of(EntryType.MARK_ROWS, rows.build()));
         }
         return entries;
     }
 
-    private List<Entry> batches(WriteKind kind, long firstId, int shift) {
-        var entries = new ArrayList<Entry>();
+    private List<EncodedEntry> batches(WriteKind kind, long firstId, int shift) {
+        var entries = new ArrayList<EncodedEntry>();
         for (int from = 0; from < data.rows().count(); from += BATCH) {
             var rows = new int[count(from)];
             var vectors = new int[rows.length];
@@ -74,7 +74,7 @@ final class BenchRequests {
         return entries;
     }
 
-    private Entry write(WriteKind kind, Ids ids, int[] fieldRows, int[] vectorRows) {
+    private EncodedEntry write(WriteKind kind, Ids ids, int[] fieldRows, int[] vectorRows) {
         var vectors = new float[vectorRows.length][];
         List<@Nullable Fields> fields = new ArrayList<>();
         for (int i = 0; i < vectors.length; i++) {
@@ -82,7 +82,7 @@ final class BenchRequests {
             fields.add(data.fields(fieldRows[i]));
         }
         var batch = new RowBatch(kind, Vectors.of(vectors), ids, FieldBlock.of(fields));
-        return Entry.of(EntryType.WRITE_ROWS, Wire.writeRows(BenchNode.COLLECTION, batch, clock.next(), writeId()));
+        return EncodedEntry.of(EntryType.WRITE_ROWS, Wire.writeRows(BenchNode.COLLECTION, batch, clock.next(), writeId()));
     }
 
     private int count(int from) {

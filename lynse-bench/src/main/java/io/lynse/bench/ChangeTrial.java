@@ -1,6 +1,6 @@
 package io.lynse.bench;
 
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import java.util.List;
 
 /** Single writes, upserts of stored rows and deletes, on an engine that holds all rows. */
@@ -24,9 +24,9 @@ final class ChangeTrial {
 
     void run(Figures figures) {
         var millis = new Samples();
-        List<Entry> single = requests.single(WARM_UP + SINGLE);
+        List<EncodedEntry> single = requests.single(WARM_UP + SINGLE);
         single.subList(0, WARM_UP).forEach(node::apply);
-        for (Entry entry : single.subList(WARM_UP, single.size())) {
+        for (EncodedEntry entry : single.subList(WARM_UP, single.size())) {
             long began = System.nanoTime();
             node.apply(entry);
             millis.add((System.nanoTime() - began) / 1e6);
@@ -45,7 +45,7 @@ final class ChangeTrial {
     private record Rates(double perSecond, double perCpuSecond) {}
 
     /** Until the last acknowledgement, and the CPU until all is folded, forced and merged. */
-    private Rates apply(List<Entry> entries) {
+    private Rates apply(List<EncodedEntry> entries) {
         StageCpu before = cpu.read();
         long began = System.nanoTime();
         node.applyAll(entries);

@@ -2,7 +2,7 @@ package io.lynse.bench;
 
 import io.lynse.bench.StageCpu.Stage;
 import io.lynse.model.ElementType;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class IngestTrial {
     }
 
     private void round(BenchNode node, long firstId) {
-        List<Entry> entries = requests.add(firstId);
+        List<EncodedEntry> entries = requests.add(firstId);
         StageCpu before = cpu.read();
         long began = System.nanoTime();
         long submitting = ownNanos();

@@ -16,7 +16,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
@@ -112,7 +112,7 @@ public final class Rehearsal {
     }
 
     private void write(EntryType type, MessageLite message) {
-        Entry entry = Entry.of(type, message);
+        EncodedEntry entry = EncodedEntry.of(type, message);
         ByteString bytes = ByteString.copyFrom(entry.payload().duplicate());
         var header = WriteHeader.newBuilder().setFence(Fence.newBuilder().setGroup(GROUP).setPrimaryEpoch(1))
                 .setEntryType(entry.type()).setEntryVersion(entry.version()).setEntryBytes(bytes.size());

@@ -3,6 +3,7 @@ package io.lynse.shard.database;
 import io.lynse.engine.Engine;
 import io.lynse.http.backend.Backend;
 import io.lynse.model.HybridClock;
+import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
 
 /**
@@ -16,7 +17,7 @@ public final class EngineBackend {
     /** @param clock gives the order stamps of accepted rows; it is set ahead of every stored one here */
     public static Backend create(Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
         clock.observe(engine.largestStamp());
-        var entries = new OwnEntries(engine, membership);
+        var entries = new OwnEntries(new StandaloneWriter(engine, membership));
         var catalog = new EngineCatalog(engine, membership, entries);
         return new Backend(
                 catalog,

@@ -1,14 +1,11 @@
 package io.lynse.shard.database;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.Engine;
-import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
-import io.lynse.shard.entry.AppliedWait;
-import io.lynse.shard.entry.Entry;
-import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.entry.EncodedEntry;
+import io.lynse.shard.entry.EntryWriter;
 import io.lynse.storage.entry.Applied.Result;
 import io.lynse.storage.entry.Applied;
 import io.lynse.wire.BulkMessage;
@@ -17,12 +14,10 @@ import io.lynse.wire.v1.EntryType;
 /** Log entries that this node makes itself, as long as it is its own authority. */
 final class OwnEntries {
 
-    private final Engine engine;
-    private final NodeMembership membership;
+    private final EntryWriter writer;
 
-    OwnEntries(Engine engine, NodeMembership membership) {
-        this.engine = engine;
-        this.membership = membership;
+    OwnEntries(EntryWriter writer) {
+        this.writer = writer;
     }
 
     /** Appends an entry, waits until it is applied, and throws what it was refused for. */
@@ -32,10 +27,7 @@ final class OwnEntries {
 
     /** @param memory where the entry lies, until it is applied: that may be after its request has given up */
     Result apply(EntryType type, BulkMessage message, RequestMemory memory, Deadline deadline) {
-        Entry entry = Entry.of(type, message, memory);
-        var parsed = ParsedEntry.of(entry.type(), entry.version(), entry.payload()); // outside the lock: it reads every byte
-        var applied = membership.alone(epoch -> AppliedWait.retaining(memory, () -> engine.submit(epoch, parsed)));
-        Result result = AppliedWait.until(applied, deadline).result();
+        Result result = writer.write(EncodedEntry.of(type, message, memory), memory, deadline).result();
         if (result instanceof Applied.Refused(var error)) throw new LynseException(error);
         return result;
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Waits for an appended entry. Once appended it may be found later, whatever happens to the wait: so a wait that fails is "unknown". */
-public final class AppliedWait {
+final class AppliedWait {
 
     private AppliedWait() {}
 
@@ -20,7 +20,7 @@ public final class AppliedWait {
      * Submits an entry whose bytes lie in a request's memory, which is kept until the engine has no more use for them.
      * @return what was submitted
      */
-    public static CompletableFuture<Applied> retaining(RequestMemory memory, Supplier<CompletableFuture<Applied>> submit) {
+    static CompletableFuture<Applied> retaining(RequestMemory memory, Supplier<CompletableFuture<Applied>> submit) {
         memory.retain();
         CompletableFuture<Applied> applied;
         try {
@@ -33,7 +33,7 @@ public final class AppliedWait {
     }
 
     /** @throws LynseException what the engine said; OutcomeUnknown at the deadline or when the wait was cut short */
-    public static Applied until(CompletableFuture<Applied> applied, Deadline deadline) {
+    static Applied until(CompletableFuture<Applied> applied, Deadline deadline) {
         try {
             return applied.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {

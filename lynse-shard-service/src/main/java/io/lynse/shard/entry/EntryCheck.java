@@ -21,10 +21,9 @@ import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.v1.EntryType;
 
 /**
- * What must hold of an entry from the network before it is appended. Whatever is in the log is applied on every member and
- * at every restart, so nothing gets there that cannot be decoded; and what a node adds to entries of its own (ids, a clock) must be
- * there already, as the members of a group must agree on it. What depends on stored rows (does the id exist, does the dimension fit)
- * is decided at apply.
+ * Validates an entry before it is appended. Every logged entry is applied on each replica and replayed after a restart,
+ * so it must be decodable and must already contain its write id and timestamp. Checks that depend on stored rows, such
+ * as whether an id exists or the dimension matches, run when the entry is applied.
  */
 public final class EntryCheck {
 
@@ -34,8 +33,8 @@ public final class EntryCheck {
      * The entry as it is to be appended. Its bytes are read here and nowhere else.
      * @throws LynseException InvalidArgument naming what is wrong
      */
-    public static ParsedEntry parsed(Entry entry) {
-        if (entry.version() != Entry.VERSION) {
+    public static ParsedEntry parsed(EncodedEntry entry) {
+        if (entry.version() != EncodedEntry.VERSION) {
             throw refused("entry_version", "entries of version " + entry.version() + " are not known to this version of the node");
         }
         EntryType type = EntryType.forNumber(entry.type());
@@ -47,14 +46,21 @@ public final class EntryCheck {
         return parsed;
     }
 
+    /**
+     * Applies the additional rule for an entry of a shard group.
+     * @throws LynseException InvalidArgument if the entry creates a collection without an id
+     */
+    static void requireReplicable(ParsedEntry parsed) {
+        // Fine on a node of its own, but the members of a group would each choose one.
+        if (parsed.decoded().entry() instanceof CreateCollection create && create.id() == null) {
+            throw refused("collection_id", "a collection id must be given");
+        }
+    }
+
     private static void check(ParsedEntry parsed) {
         WriteId writeId = parsed.decoded().writeId();
         switch (parsed.decoded().entry()) {
             case Malformed(var error) -> throw new LynseException(error);
-            case CreateCollection create -> {
-                // Fine on a node of its own, but the members of a group would each choose one.
-                if (create.id() == null) throw refused("collection_id", "a collection id must be given");
-            }
             case WriteRows(_, RowBatch batch, long clock) -> {
                 require(writeId);
                 if (clock <= 0) throw refused("stamps", "a write carries the clock of whoever accepted it");
@@ -64,7 +70,7 @@ public final class EntryCheck {
             case MarkRows _, ClaimKey _ -> require(writeId);
             case SumRows _ -> throw refused("entry_type", "the primary alone has the rows summed up");
             case DropDatabase(String database, _) -> Names.database(database);
-            case CreateDatabase _, DropCollection _, UpdateCollection _, Compact _ -> {}
+            case CreateDatabase _, CreateCollection _, DropCollection _, UpdateCollection _, Compact _ -> {}
         }
     }
 

@@ -1,4 +1,4 @@
-/** Log entries of this service: how one is made, and what one must be before it is appended. */
+/** The write path of a shard node: encodes, validates and submits log entries. Start at {@link io.lynse.shard.entry.EntryWriter}. */
 @NullMarked
 package io.lynse.shard.entry;
 

@@ -1,7 +1,6 @@
 package io.lynse.shard.grpc;
 
 import io.lynse.engine.Engine;
-import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionStats;
 import io.lynse.storage.entry.Applied;
@@ -16,10 +15,6 @@ import io.lynse.wire.v1.WriteReply;
 
 /** What applying did, as the answer of a write. */
 final class Outcomes {
-
-    /** Done once more, a write might undo newer ones. */
-    static final WriteReply FORGOTTEN = WriteReply.newBuilder()
-            .setRefused(ErrorWire.detail(new LynseError.OutcomeUnknown("it came again after so many other writes that nobody knows whether it was done"))).build();
 
     private Outcomes() {}
 

@@ -2,7 +2,6 @@ package io.lynse.shard.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.lynse.engine.Engine;
-import io.lynse.engine.ParsedEntry;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
@@ -18,10 +17,9 @@ import io.lynse.model.Lsn;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
-import io.lynse.shard.entry.AppliedWait;
-import io.lynse.shard.entry.Entry;
-import io.lynse.shard.entry.EntryCheck;
+import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.IndexWait;
+import io.lynse.shard.entry.ReplicatedWriter;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.membership.NodeMembership;
@@ -32,7 +30,6 @@ import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUpProgress;
-import io.lynse.storage.entry.Applied;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
@@ -67,10 +64,8 @@ import io.lynse.wire.v1.WriteReply;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The {@code Shard} service over one engine. Its methods run on virtual threads and block there. */
 final class ShardService extends ShardGrpc.ShardImplBase {
@@ -116,15 +111,9 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             }
 
             @Override
-            public WriteReply append(Fence fence, @Nullable LeaseEpoch lease, @Nullable Lsn since, Entry entry, RequestMemory memory) {
-                ParsedEntry sound = EntryCheck.parsed(entry);
-                Deadline deadline = Deadlines.current();
-                if (since != null && !engine.remembers(since)) {
-                    CompletableFuture<Applied> first = engine.log().repeated(sound);
-                    return first == null ? Outcomes.FORGOTTEN : Outcomes.reply(AppliedWait.until(first, deadline), engine);
-                }
-                Supplier<CompletableFuture<Applied>> write = () -> member.write(fence, sound, memory, deadline);
-                return Outcomes.reply(AppliedWait.until(lease == null ? write.get() : leases.change(lease, deadline, write), deadline), engine);
+            public WriteReply append(ReplicatedWriter.Conditions conditions, EncodedEntry entry, RequestMemory memory) {
+                var writer = new ReplicatedWriter(engine, member, leases, conditions);
+                return Outcomes.reply(writer.write(entry, memory, Deadlines.current()), engine);
             }
         };
         return new WriteCall(Replies.toleratingCancel(reply), appender, memories.get(), entryBytesMax);

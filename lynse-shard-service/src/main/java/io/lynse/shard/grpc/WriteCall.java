@@ -5,9 +5,8 @@ import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
-import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.Lsn;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
+import io.lynse.shard.entry.ReplicatedWriter.Conditions;
 import io.lynse.shard.membership.Fence;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
@@ -26,12 +25,10 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     interface Appender {
         /**
          * Returns when the entry is applied.
-         * @param lease  under which a coordinator decided it; null: under none
-         * @param since  of a write that an earlier attempt may have brought: where the group's log was before that one, or less; null: none has
          * @param memory in which the entry lies; to be retained if it is needed longer than that
          * @throws LynseException as the caller is to see it
          */
-        WriteReply append(Fence fence, @Nullable LeaseEpoch lease, @Nullable Lsn since, Entry entry, RequestMemory memory);
+        WriteReply append(Conditions conditions, EncodedEntry entry, RequestMemory memory);
 
         /** Whether an append with this fence could be taken now. @throws LynseException if not */
         void require(Fence fence);
@@ -45,7 +42,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     private boolean over;
 
     /** A header that was accepted, and the entry as far as it has come. */
-    private record Incoming(Fence fence, @Nullable LeaseEpoch lease, @Nullable Lsn since, int type, int version, ByteBuffer payload) {}
+    private record Incoming(Conditions conditions, int type, int version, ByteBuffer payload) {}
 
     WriteCall(StreamObserver<WriteReply> reply, Appender appender, RequestMemory memory, long entryBytesMax) {
         this.reply = reply;
@@ -87,7 +84,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
         }
         WriteReply answer;
         try {
-            answer = appender.append(whole.fence(), whole.lease(), whole.since(), new Entry(whole.type(), whole.version(), whole.payload().flip()), memory);
+            answer = appender.append(whole.conditions(), new EncodedEntry(whole.type(), whole.version(), whole.payload().flip()), memory);
         } catch (RuntimeException failure) {
             fail(failure);
             return;
@@ -104,7 +101,8 @@ final class WriteCall implements StreamObserver<WriteChunk> {
         appender.require(fence);
         long bytes = header.getEntryBytes();
         if (bytes < 0 || bytes > entryBytesMax) throw new LynseException(new LynseError.PayloadTooLarge(bytes, entryBytesMax));
-        incoming = new Incoming(fence, Fences.lease(header.getFence()), Fences.since(header.getFence()), header.getEntryType(), header.getEntryVersion(), memory.allocate(bytes));
+        var conditions = new Conditions(fence, Fences.lease(header.getFence()), Fences.since(header.getFence()));
+        incoming = new Incoming(conditions, header.getEntryType(), header.getEntryVersion(), memory.allocate(bytes));
     }
 
     private void take(ByteString data) {

@@ -46,19 +46,19 @@ class EntryCheckTest {
     static final ByteString WRITE_ID = ByteString.copyFromUtf8("one sixteen byte");
 
     static final List<Arguments> SOUND = List.of(
-            arguments("rows", Entry.of(EntryType.WRITE_ROWS, rows().build())),
-            arguments("rows that get their ids at apply", Entry.of(EntryType.WRITE_ROWS, rows().clearIds().build())),
-            arguments("tombstones", Entry.of(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(1).setWriteId(WRITE_ID).build())),
-            arguments("a claim", Entry.of(EntryType.CLAIM_KEY, ClaimKey.newBuilder().setWriteId(WRITE_ID).build())),
-            arguments("a database", Entry.of(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("docs").build())),
-            arguments("a collection", Entry.of(EntryType.CREATE_COLLECTION, collection().build())),
-            arguments("an index", Entry.of(EntryType.UPDATE_COLLECTION, index("HNSW-L2"))),
-            arguments("a compaction", Entry.of(EntryType.COMPACT, Compact.newBuilder().setCollectionId(1).build())));
+            arguments("rows", EncodedEntry.of(EntryType.WRITE_ROWS, rows().build())),
+            arguments("rows that get their ids at apply", EncodedEntry.of(EntryType.WRITE_ROWS, rows().clearIds().build())),
+            arguments("tombstones", EncodedEntry.of(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(1).setWriteId(WRITE_ID).build())),
+            arguments("a claim", EncodedEntry.of(EntryType.CLAIM_KEY, ClaimKey.newBuilder().setWriteId(WRITE_ID).build())),
+            arguments("a database", EncodedEntry.of(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("docs").build())),
+            arguments("a collection", EncodedEntry.of(EntryType.CREATE_COLLECTION, collection().build())),
+            arguments("an index", EncodedEntry.of(EntryType.UPDATE_COLLECTION, index("HNSW-L2"))),
+            arguments("a compaction", EncodedEntry.of(EntryType.COMPACT, Compact.newBuilder().setCollectionId(1).build())));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("SOUND")
-    void passes(String what, Entry entry) {
-        assertThatCode(() -> EntryCheck.parsed(entry)).doesNotThrowAnyException();
+    void passes(String what, EncodedEntry entry) {
+        assertThatCode(() -> EntryCheck.requireReplicable(EntryCheck.parsed(entry))).doesNotThrowAnyException();
         assertThat(entry.payload().position()).as("the payload is still to be appended").isZero();
     }
 
@@ -83,21 +83,21 @@ class EntryCheckTest {
             arguments("an upsert without ids", write(rows().setKind(io.lynse.wire.v1.WriteKind.UPSERT).clearIds()), "ids", "names its ids"),
             arguments("a kind of the future", write(rows().setKindValue(9)), "data", "kind"),
             arguments("no collection", write(rows().setCollectionId(0)), "data", "collection id"),
-            arguments("bytes that are no message", new Entry(EntryType.WRITE_ROWS_VALUE, 1, ByteBuffer.wrap(new byte[] {(byte) 0xFF, 1, 2})), "data", "malformed"),
+            arguments("bytes that are no message", new EncodedEntry(EntryType.WRITE_ROWS_VALUE, 1, ByteBuffer.wrap(new byte[] {(byte) 0xFF, 1, 2})), "data", "malformed"),
             arguments("a name that would leave the folder", entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("../x").build()), "database_name", "relative path"),
             arguments("a collection without the group's id", entry(EntryType.CREATE_COLLECTION, collection().setCollectionId(0).build()), "collection_id", "collection id"),
             arguments("an index parameter out of its bounds", entry(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(1)
                     .setIndex(IndexSetting.newBuilder().setMode("HNSW-L2").setParameters(IndexParameters.newBuilder().setM(0))).build()), "params.m", "m must be"),
             arguments("an index nobody knows", entry(EntryType.UPDATE_COLLECTION, index("TREE-L2")), "index_mode", "TREE-L2"),
             arguments("a drop of nothing", entry(EntryType.DROP_COLLECTION, DropCollection.getDefaultInstance()), "data", "collection id"),
-            arguments("an unknown type", new Entry(99, 1, ByteBuffer.allocate(0)), "entry_type", "99"),
-            arguments("no type", new Entry(0, 1, ByteBuffer.allocate(0)), "entry_type", "type"),
-            arguments("an unknown version", new Entry(EntryType.WRITE_ROWS_VALUE, 2, ByteBuffer.allocate(0)), "entry_version", "version 2"));
+            arguments("an unknown type", new EncodedEntry(99, 1, ByteBuffer.allocate(0)), "entry_type", "99"),
+            arguments("no type", new EncodedEntry(0, 1, ByteBuffer.allocate(0)), "entry_type", "type"),
+            arguments("an unknown version", new EncodedEntry(EntryType.WRITE_ROWS_VALUE, 2, ByteBuffer.allocate(0)), "entry_version", "version 2"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("REFUSED")
-    void refuses(String what, Entry entry, String field, String reason) {
-        assertThatThrownBy(() -> EntryCheck.parsed(entry)).isInstanceOfSatisfying(LynseException.class, refused -> {
+    void refuses(String what, EncodedEntry entry, String field, String reason) {
+        assertThatThrownBy(() -> EntryCheck.requireReplicable(EntryCheck.parsed(entry))).isInstanceOfSatisfying(LynseException.class, refused -> {
             var error = (LynseError.InvalidArgument) refused.error();
             assertThat(error.field()).isEqualTo(field);
             assertThat(error.reason()).contains(reason);
@@ -105,11 +105,18 @@ class EntryCheckTest {
     }
 
     @Test
+    void acceptsACollectionWithoutAnIdOnAStandaloneNode() {
+        EncodedEntry entry = entry(EntryType.CREATE_COLLECTION, collection().setCollectionId(0).build());
+
+        assertThat(EntryCheck.parsed(entry).type()).isEqualTo(EntryType.CREATE_COLLECTION_VALUE);
+    }
+
+    @Test
     void largeEntriesStayOffTheHeap() {
         var vectors = new Vectors(1, 300_000, io.lynse.model.ElementType.FLOAT32, ByteBuffer.allocate(1_200_000));
         var batch = new RowBatch(WriteKind.ADD, vectors, Ids.of(1), FieldBlock.NONE, new int[] {0});
         try (var memory = new RequestMemory(MemoryBudget.unlimited(), MemoryBudget.unlimited())) {
-            Entry entry = Entry.of(EntryType.WRITE_ROWS, Wire.rowsEntry(new CollectionId(1), batch, 1L, new RequestId(WRITE_ID.toByteArray(), 0)), memory);
+            EncodedEntry entry = EncodedEntry.of(EntryType.WRITE_ROWS, Wire.rowsEntry(new CollectionId(1), batch, 1L, new RequestId(WRITE_ID.toByteArray(), 0)), memory);
             assertThat(entry.payload().isDirect()).isTrue();
             EntryCheck.parsed(entry);
         }
@@ -138,11 +145,11 @@ class EntryCheckTest {
         return UpdateCollection.newBuilder().setCollectionId(1).setIndex(IndexSetting.newBuilder().setMode(mode)).build();
     }
 
-    private static Entry write(WriteRows.Builder rows) {
+    private static EncodedEntry write(WriteRows.Builder rows) {
         return entry(EntryType.WRITE_ROWS, rows.build());
     }
 
-    private static Entry entry(EntryType type, MessageLite message) {
-        return Entry.of(type, message);
+    private static EncodedEntry entry(EntryType type, MessageLite message) {
+        return EncodedEntry.of(type, message);
     }
 }

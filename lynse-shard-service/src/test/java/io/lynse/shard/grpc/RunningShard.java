@@ -16,7 +16,7 @@ import io.lynse.http.tls.Tls;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.HybridClock;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
@@ -150,10 +150,10 @@ final class RunningShard implements AutoCloseable {
     }
 
     WriteReply write(long epoch, EntryType type, MessageLite message) {
-        return write(epoch, Entry.of(type, message));
+        return write(epoch, EncodedEntry.of(type, message));
     }
 
-    WriteReply write(long epoch, Entry entry) {
+    WriteReply write(long epoch, EncodedEntry entry) {
         ByteString bytes = ByteString.copyFrom(entry.payload().duplicate());
         return write(header(epoch, entry.type(), entry.version(), bytes.size()), chunks(bytes));
     }

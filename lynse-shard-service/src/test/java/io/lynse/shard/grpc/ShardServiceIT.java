@@ -25,7 +25,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
-import io.lynse.shard.entry.Entry;
+import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.EntryCheck;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
@@ -132,7 +132,7 @@ class ShardServiceIT extends PromotedShard {
         var again = header.setFence(fence(1).toBuilder().setRepeatSince(shard.engine.lastLsn().value())).build();
         assertThat(shard.write(again, List.of(change)).hasRefused()).isFalse();
 
-        ParsedEntry other = EntryCheck.parsed(Entry.of(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(COLLECTION).setDescription("").build()));
+        ParsedEntry other = EntryCheck.parsed(EncodedEntry.of(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(COLLECTION).setDescription("").build()));
         var known = new io.lynse.shard.membership.Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(1));
         for (int round = 0; round < 12; round++) {
             CompletableFuture<?>[] writes = IntStream.range(0, 5_000)

@@ -1,0 +1,58 @@
+package io.lynse.shard.entry;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.ParsedEntry;
+import io.lynse.error.LynseError;
+import io.lynse.memory.RequestMemory;
+import io.lynse.metadata.LeaseEpoch;
+import io.lynse.model.Deadline;
+import io.lynse.model.Lsn;
+import io.lynse.shard.membership.Fence;
+import io.lynse.shard.membership.LeaseGate;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.storage.entry.Applied;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Submits one request of a coordinator to the replication protocol of this node's shard group. */
+public final class ReplicatedWriter extends EntryWriter {
+
+    /** Done once more, a write might undo newer ones. */
+    private static final Applied OUTSIDE_DEDUPLICATION_WINDOW = new Applied(Lsn.NONE, new Applied.Refused(
+            new LynseError.OutcomeUnknown("it came again after so many other writes that nobody knows whether it was done")));
+
+    private final Engine engine;
+    private final MemberDriver member;
+    private final LeaseGate leases;
+    private final Conditions conditions;
+
+    /**
+     * The conditions under which the primary may append a coordinator's write.
+     *
+     * @param fence      the shard group and primary epoch that the coordinator expects
+     * @param lease      the coordinator lease that the write depends on, or null if it depends on none
+     * @param retrySince for a retry, an LSN at or below the group's committed LSN before the first attempt; otherwise null
+     */
+    public record Conditions(Fence fence, @Nullable LeaseEpoch lease, @Nullable Lsn retrySince) {}
+
+    public ReplicatedWriter(Engine engine, MemberDriver member, LeaseGate leases, Conditions conditions) {
+        this.engine = engine;
+        this.member = member;
+        this.leases = leases;
+        this.conditions = conditions;
+    }
+
+    @Override
+    CompletableFuture<Applied> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        EntryCheck.requireReplicable(entry);
+        Lsn retrySince = conditions.retrySince();
+        if (retrySince != null && !engine.remembers(retrySince)) {
+            CompletableFuture<Applied> firstAttempt = engine.log().repeated(entry);
+            return firstAttempt == null ? CompletableFuture.completedFuture(OUTSIDE_DEDUPLICATION_WINDOW) : firstAttempt;
+        }
+        Supplier<CompletableFuture<Applied>> write = () -> member.write(conditions.fence(), entry, memory, deadline);
+        LeaseEpoch lease = conditions.lease();
+        return lease == null ? write.get() : leases.change(lease, deadline, write);
+    }
+}

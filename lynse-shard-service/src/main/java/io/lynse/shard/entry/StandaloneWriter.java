@@ -1,0 +1,28 @@
+package io.lynse.shard.entry;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.ParsedEntry;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.Applied;
+import java.util.concurrent.CompletableFuture;
+
+/** Submits entries directly to the engine of a node that is not a cluster member. Thread-safe. */
+public final class StandaloneWriter extends EntryWriter {
+
+    private final Engine engine;
+    private final NodeMembership membership;
+
+    public StandaloneWriter(Engine engine, NodeMembership membership) {
+        this.engine = engine;
+        this.membership = membership;
+    }
+
+    /** @throws LynseException Conflict if this node is a cluster member; Unavailable if it is joining a cluster */
+    @Override
+    CompletableFuture<Applied> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        return membership.alone(epoch -> AppliedWait.retaining(memory, () -> engine.submit(epoch, entry)));
+    }
+}
