@@ -1,6 +1,11 @@
 package io.lynse.tests.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -36,6 +41,14 @@ class BordersTest {
         EvaluationResult result = border.rule().evaluate(BAD_EXAMPLES);
 
         assertThat(result.getFailureReport().getDetails()).anySatisfy(detail -> assertThat(detail).contains(border.offender()));
+    }
+
+    /** The tests of any module can depend on the testkit, so a dependency on the product would create a cycle. */
+    @Test
+    void testkitDoesNotDependOnTheProduct() {
+        JavaClasses testkit = new ClassFileImporter().importPackages("io.lynse.testkit");
+
+        noClasses().should().dependOnClassesThat(resideInAPackage("io.lynse..").and(resideOutsideOfPackage("io.lynse.testkit.."))).check(testkit);
     }
 
     /** The tests of a module lie in the product's own packages; only what is shipped is judged. */

@@ -2,6 +2,9 @@ package io.lynse.tests.costs;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.ClusterBuilder;
+
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
@@ -25,9 +28,7 @@ final class ServerCluster implements AutoCloseable {
     /** Tests start their nodes with fewer options than a server has. Here only the memory sizes are set. */
     private static final Map<String, String> AS_A_SERVER = Map.of("LYNSE_JAVA_OPTS", LynseProcess.FIXED_MEMORY);
 
-    private final Path folder;
-    private final List<List<Node>> groups = new ArrayList<>();
-    private final Node coordinator;
+    private final Cluster cluster;
 
     /**
      * Starts it.
@@ -36,41 +37,32 @@ final class ServerCluster implements AutoCloseable {
      * @param settings of the shard nodes, as environment variables; none: the defaults
      */
     ServerCluster(Path folder, int groupCount, int members, Map<String, String> settings) throws IOException {
-        this.folder = Files.createDirectories(folder);
         var environment = new HashMap<>(AS_A_SERVER);
         environment.putAll(settings);
-        List<Integer> ports = FreePorts.find(groupCount * members + 1);
-        var described = new ArrayList<Map<String, ?>>();
+        ClusterBuilder builder = Cluster.builder(Files.createDirectories(folder)).environment(AS_A_SERVER);
         for (int group = 0; group < groupCount; group++) {
-            var nodes = new ArrayList<Node>();
-            for (int member = 0; member < members; member++) {
-                Node.Place place = Node.Place.loopback(ports.get(group * members + member));
-                nodes.add(Node.shard("sg%d-%c".formatted(group, 'a' + member), place, folder).in(environment));
-            }
-            groups.add(nodes);
-            described.add(Map.of("name", "sg" + group, "primary", nodes.getFirst().uri(), "replicas", nodes.stream().skip(1).map(Node::uri).toList()));
+            var names = new ArrayList<String>();
+            for (int member = 0; member < members; member++) names.add("sg%d-%c".formatted(group, 'a' + member));
+            builder.group(names).customize(names, node -> node.in(environment));
         }
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("shard_groups", described)));
-        coordinator = Node.coordinator("coordinator", Node.Place.loopback(ports.getLast()), folder).in(AS_A_SERVER);
-        for (Node node : nodes()) node.start();
-        nodes().forEach(Node::awaitReady);
+        cluster = builder.build().start().awaitReady();
         awaitWhole();
     }
 
     Api api() {
-        return coordinator.api();
+        return cluster.api();
     }
 
     List<Node> shards() {
-        return groups.stream().flatMap(List::stream).toList();
+        return cluster.shards();
     }
 
     Node coordinator() {
-        return coordinator;
+        return cluster.coordinator();
     }
 
     List<Node> nodes() {
-        return Stream.concat(shards().stream(), Stream.of(coordinator)).toList();
+        return cluster.nodes();
     }
 
     /** Of the processes of those nodes since they were started, in seconds. */
@@ -86,13 +78,8 @@ final class ServerCluster implements AutoCloseable {
 
     /** Until a replica of the first group has applied what its primary had just now: an active one has it in its log, and may show less. */
     void awaitApplied(Node replica) throws IOException {
-        double last = figure(shards().getFirst(), "lynse_last_lsn");
-        await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(100)).until(() -> figure(replica, "lynse_applied_lsn") >= last);
-    }
-
-    private static double figure(Node node, String metric) throws IOException {
-        return node.api().get("/metrics").orFail("/metrics").text().lines().filter(line -> line.startsWith(metric + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(metric.length() + 1))).findFirst().orElseThrow();
+        double last = cluster.primary(0).api().metric("lynse_last_lsn");
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(100)).until(() -> replica.api().metric("lynse_applied_lsn") >= last);
     }
 
     /** Of all groups; each promotion raises it by one. */
@@ -101,13 +88,13 @@ final class ServerCluster implements AutoCloseable {
     }
 
     private List<JsonNode> groupStates() throws IOException {
-        return api().get("/cluster_info?tables=false").orFail("/cluster_info").params().path("shard_groups").valueStream().toList();
+        return api().clusterInfo().path("shard_groups").valueStream().toList();
     }
 
     /** Gigabytes go, the processes' words stay. */
     @Override
     public void close() throws IOException {
-        nodes().forEach(Node::close);
-        Repository.deleteAll(folder.resolve("data"));
+        cluster.close();
+        Repository.deleteAll(cluster.folder().resolve("data"));
     }
 }

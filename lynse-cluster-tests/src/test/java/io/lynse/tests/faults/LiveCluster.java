@@ -2,6 +2,11 @@ package io.lynse.tests.faults;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.ClusterBuilder;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Node;
 import java.io.IOException;
@@ -27,6 +32,7 @@ final class LiveCluster implements AutoCloseable {
 
     private static final Duration LOOK = Duration.ofSeconds(1);
 
+    private final Cluster cluster;
     private final List<Member> shards = new ArrayList<>();
     private final List<Member> coordinators = new ArrayList<>();
 
@@ -36,32 +42,33 @@ final class LiveCluster implements AutoCloseable {
      * @param coordinatorFlags beside what they need
      */
     LiveCluster(Machine machine, Path folder, String jvm, List<String> coordinatorFlags) throws IOException {
-        List<Node.Place> places = machine.places(NODES);
-        var groups = new ArrayList<Map<String, ?>>();
+        // Every copy is read as a whole when the runs are judged.
+        ClusterBuilder builder = Cluster.builder(folder).shardFlags("--max-top-k", "0")
+                .coordinatorFlags(coordinatorFlags.toArray(String[]::new))
+                .places(machine::places);
+        var names = new ArrayList<String>();
         for (int group = 0; group < GROUPS; group++) {
-            List<String> uris = places.subList(group * GROUP_SIZE, (group + 1) * GROUP_SIZE).stream().map(Node.Place::uri).toList();
-            groups.add(Map.of("name", "sg" + group, "primary", uris.getFirst(), "replicas", uris.subList(1, uris.size())));
-            for (int i = 0; i < GROUP_SIZE; i++) {
-                String name = "sg%d-%c".formatted(group, 'a' + i);
-                WallClock clock = machine.clock(name);
-                // Every copy is read as a whole when the runs are judged.
-                Node node = Node.shard(name, places.get(shards.size()), folder, "--max-top-k", "0").in(Member.environment(jvm, clock));
-                shards.add(new Member(shards.size(), node, machine.disk(node.dataFolder()), clock));
-            }
+            List<String> members = lettered("sg" + group, GROUP_SIZE);
+            builder.group(members);
+            names.addAll(members);
         }
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("shard_groups", groups)));
-        for (int i = 0; i < COORDINATORS; i++) {
-            String name = "coordinator-" + (char) ('a' + i);
-            WallClock clock = machine.clock(name);
-            int number = shards.size() + i;
-            Node node = Node.coordinator(name, places.get(number), folder, coordinatorFlags.toArray(String[]::new)).in(Member.environment(jvm, clock));
-            coordinators.add(new Member(number, node, null, clock));
-        }
+        List<String> coordinatorNames = lettered("coordinator", COORDINATORS);
+        builder.coordinators(coordinatorNames.toArray(String[]::new));
+        names.addAll(coordinatorNames);
+        var clocks = new HashMap<String, @Nullable WallClock>();
+        for (String name : names) clocks.put(name, machine.clock(name));
+        cluster = builder.customize(names, node -> node.in(Member.environment(jvm, clocks.get(node.name())))).build();
+        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, machine.disk(node.dataFolder()), clocks.get(node.name())));
+        for (Node node : cluster.coordinators()) coordinators.add(new Member(shards.size() + coordinators.size(), node, null, clocks.get(node.name())));
+    }
+
+    /** Returns {@code PREFIX-a}, {@code PREFIX-b} and so on. */
+    private static List<String> lettered(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> "%s-%c".formatted(prefix, 'a' + i)).toList();
     }
 
     void start() throws IOException {
-        for (Member member : members()) member.node().start();
-        members().forEach(member -> member.node().awaitReady());
+        cluster.start().awaitReady();
     }
 
     List<Member> members() {

@@ -3,6 +3,8 @@ package io.lynse.tests.faults;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -36,19 +38,13 @@ class StuckLeaderE2E {
         Path folder = Repository.freshFolder(name);
         machine = Machine.withDisks(folder);
         assumeThat(machine.possible()).as("faults that this machine can have: %s", machine.skipped()).contains(Fault.Kind.STUCK_DISK);
-        List<Node.Place> places = machine.places(4);
-        for (int i = 0; i < 3; i++) {
-            Node node = Node.shard("m" + i, places.get(i), folder).in(Member.environment(Member.SMALL_JVM, null));
-            shards.add(new Member(i, node, machine.disk(node.dataFolder()), null));
-        }
-        List<String> uris = shards.stream().map(shard -> shard.node().uri()).toList();
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", List.of(Map.of("name", "sg0", "primary", uris.getFirst(), "replicas", uris.subList(1, uris.size()))),
-                "metadata_owners", uris)));
-        coordinator = Node.coordinator("coordinator", places.getLast(), folder).in(Member.environment(Member.SMALL_JVM, null));
-        for (Member shard : shards) shard.node().start();
-        shards.forEach(shard -> shard.node().awaitReady());
-        coordinator.start().awaitReady();
+        Cluster cluster = Cluster.builder(folder).group("m0", "m1", "m2").metadataOwners("m0", "m1", "m2")
+                .environment(Member.environment(Member.SMALL_JVM, null))
+                .places(machine::places)
+                .build();
+        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, machine.disk(node.dataFolder()), null));
+        coordinator = cluster.coordinator();
+        cluster.startShardsFirst();
     }
 
     @AfterEach

@@ -1,10 +1,8 @@
 package io.lynse.tests.inprocess;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.http.app.ServeOptions;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.GrpcPort;
-import io.lynse.shard.app.ShardNode;
 import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.shard.grpc.OwnerCalls;
 import io.lynse.testkit.process.FreePorts;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
 /** Shard nodes in this JVM, each with its port and its disk, that can be stopped and started again. */
@@ -63,11 +60,8 @@ public final class ShardNodes implements AutoCloseable {
     private Runnable startWhole(int node, Map<String, ?> settings) {
         int port = addresses.get(node).httpPort();
         var all = new HashMap<String, Object>(settings);
-        all.putAll(Map.of(
-                "lynse.data-dir", directory(node).toString(), "server.port", port, "server.address", "127.0.0.1",
-                "lynse.grpc.port", GrpcPort.of(port), "lynse.warm-up", false));
-        ConfigurableApplicationContext context = new ServeOptions().application(ShardNode.class, all).run();
-        return context::close;
+        all.put("lynse.grpc.port", GrpcPort.of(port));
+        return Server.node(directory(node), "127.0.0.1", port, all)::close;
     }
 
     /** @return ends it: while others go on, it lets one of them lead the metadata first */

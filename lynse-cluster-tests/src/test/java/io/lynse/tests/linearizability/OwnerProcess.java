@@ -2,6 +2,8 @@ package io.lynse.tests.linearizability;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.LynseProcess;
+
 import io.lynse.testkit.process.Repository;
 import java.io.File;
 import java.io.IOException;
@@ -26,7 +28,7 @@ final class OwnerProcess implements AutoCloseable {
     private final int number;
     private final Path folder;
     private final ProxyNetwork network;
-    private @Nullable Process process;
+    private @Nullable LynseProcess process;
 
     OwnerProcess(int number, Path folder, ProxyNetwork network) throws IOException {
         this.number = number;
@@ -41,16 +43,12 @@ final class OwnerProcess implements AutoCloseable {
 
     /** Returns at once. */
     void start() throws IOException {
-        var command = new ArrayList<String>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM);
+        var command = new ArrayList<>(JVM);
         command.add("-Djdk.net.hosts.file=" + hosts());
         command.addAll(classes());
         command.add(OwnerMain.class.getName());
         command.addAll(List.of(folder.resolve(ProxyNetwork.name(number)).toString(), Integer.toString(network.address(number).getPort())));
-        process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(ProxyNetwork.name(number) + ".log").toFile()))
-                .start();
+        process = LynseProcess.startJvm(ProxyNetwork.name(number), folder, command);
     }
 
     /**
@@ -70,7 +68,7 @@ final class OwnerProcess implements AutoCloseable {
     }
 
     boolean isListening() {
-        if (!running().isAlive()) throw new AssertionError(ProxyNetwork.name(number) + " ended with " + running().exitValue() + ", see its log in " + folder);
+        running().assertAlive();
         try (var socket = new Socket()) {
             socket.connect(network.address(number));
             return true;
@@ -80,31 +78,26 @@ final class OwnerProcess implements AutoCloseable {
     }
 
     /** SIGKILL. Returns when it is gone. */
-    void kill() throws InterruptedException {
-        running().destroyForcibly().waitFor();
+    void kill() {
+        running().kill();
     }
 
     /** SIGSTOP: it does nothing from one instruction to the next, and its connections stay. */
-    void pause() throws IOException, InterruptedException {
-        signal("STOP");
+    void pause() throws IOException {
+        running().signal("STOP");
     }
 
-    void resume() throws IOException, InterruptedException {
-        signal("CONT");
+    void resume() throws IOException {
+        running().signal("CONT");
     }
 
-    private void signal(String name) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + name, Long.toString(running().pid())).start().waitFor();
-        if (code != 0) throw new IllegalStateException("kill -" + name + " gave " + code);
-    }
-
-    private Process running() {
+    private LynseProcess running() {
         if (process == null) throw new IllegalStateException(ProxyNetwork.name(number) + " was never started");
         return process;
     }
 
     @Override
     public void close() {
-        if (process != null) process.destroyForcibly();
+        if (process != null) process.close();
     }
 }

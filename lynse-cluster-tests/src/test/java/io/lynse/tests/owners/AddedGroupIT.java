@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.Server;
+
 import io.lynse.tests.inprocess.ShardNodes;
 
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -38,7 +40,7 @@ class AddedGroupIT {
 
     @TempDir Path folder;
     private ShardNodes nodes;
-    private ConfigurableApplicationContext coordinator;
+    private Server coordinator;
     private Api api;
 
     @BeforeEach
@@ -49,9 +51,9 @@ class AddedGroupIT {
                 null, null, null, null);
         var settings = new CoordinatorSettings(
                 config, folder.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(first), Duration.ofSeconds(120));
-        coordinator = CoordinatorNode.start(
-                HttpApi.application(CoordinatorNode.class, Map.of("server.port", 0, "lynse.health.interval", "200ms", "lynse.health.failures", 3, "lynse.http.request-timeout", "6s")), settings);
-        api = Api.at(Integer.parseInt(coordinator.getEnvironment().getRequiredProperty("local.server.port"))).withTimeout(Duration.ofSeconds(90));
+        coordinator = Server.coordinator(
+                settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 3, "lynse.http.request-timeout", "6s"));
+        api = coordinator.api().withTimeout(Duration.ofSeconds(90));
     }
 
     @AfterEach
@@ -82,7 +84,7 @@ class AddedGroupIT {
         assertThat(count("old")).isEqualTo(ROWS);
         assertThat(count("new")).isEqualTo(ROWS);
         await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains("lynse_group_leads{group=\"sg1\"} 1.0", "lynse_node_healthy{group=\"sg1\",node=\"" + second + "\"} 1.0"));
-        assertThat(api.get("/cluster_info?tables=false").orFail("/cluster_info").params().at("/shard_groups/1/nodes/0/lag").asLong(-1)).isZero();
+        assertThat(api.clusterInfo().at("/shard_groups/1/nodes/0/lag").asLong(-1)).isZero();
     }
 
     @Test
@@ -92,7 +94,7 @@ class AddedGroupIT {
         addGroup(group).orFail("add-group");
         create("docs");
         upsert("docs", 0);
-        await().atMost(LONG).until(() -> api.get("/cluster_info?tables=false").orFail("/cluster_info").params().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
+        await().atMost(LONG).until(() -> api.clusterInfo().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
         nodes.stop(1);
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);

@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.Server;
+
 import io.lynse.tests.inprocess.ShardNodes;
 
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -37,7 +39,7 @@ class LateStandbyIT {
     private static final int ROWS = 64;
 
     @TempDir Path folder;
-    private final List<ConfigurableApplicationContext> coordinators = new ArrayList<>();
+    private final List<Server> coordinators = new ArrayList<>();
     private final List<HeldAuthority> known = new ArrayList<>(); // by each of them
     private ShardNodes nodes;
     private Api leader;
@@ -59,8 +61,8 @@ class LateStandbyIT {
     private Api coordinator(String id, int port, ClusterConfig cluster) {
         var settings = new CoordinatorSettings(
                 cluster, folder.resolve(id + ".json"), ApiKeys.NONE, id, "http://127.0.0.1:" + port, Duration.ofSeconds(60), cluster.inferredOwners(), LONG);
-        var application = HttpApi.application(CoordinatorNode.class, Map.of("server.port", port, "server.address", "127.0.0.1", "lynse.health.interval", "500ms"));
-        application.addInitializers(context -> context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+        Map<String, ?> properties = Map.of("server.port", port, "server.address", "127.0.0.1", "lynse.health.interval", "500ms");
+        coordinators.add(Server.coordinator(settings, properties, new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 if (!(bean instanceof MetadataAuthority authority)) return bean;
@@ -68,14 +70,13 @@ class LateStandbyIT {
                 return known.getLast();
             }
         }));
-        coordinators.add(CoordinatorNode.start(application, settings));
         return Api.at(port);
     }
 
     @AfterEach
     void end() {
         known.forEach(HeldAuthority::release);
-        coordinators.reversed().forEach(ConfigurableApplicationContext::close);
+        coordinators.reversed().forEach(Server::close);
         nodes.close();
     }
 

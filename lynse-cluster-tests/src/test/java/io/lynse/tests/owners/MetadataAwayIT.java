@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.Server;
+
 import io.lynse.tests.inprocess.ShardNodes;
 
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -44,7 +46,7 @@ class MetadataAwayIT {
     @TempDir Path folder;
     private ShardNodes nodes;
     private ClusterConfig cluster;
-    private @Nullable ConfigurableApplicationContext coordinator;
+    private @Nullable Server coordinator;
 
     @BeforeEach
     void start() throws IOException {
@@ -148,7 +150,7 @@ class MetadataAwayIT {
     }
 
     private String idIn(String group) {
-        var image = Objects.requireNonNull(coordinator).getBean(MetadataAuthority.class).image();
+        var image = Objects.requireNonNull(coordinator).context().getBean(MetadataAuthority.class).image();
         CollectionImage collection = Objects.requireNonNull(image.collection(new CollectionName("db", "rows")));
         var hash = new BucketHash(collection.name(), collection.table().bucketCount());
         return Stream.iterate(0, i -> i + 1).map(i -> "row-" + i)
@@ -169,7 +171,7 @@ class MetadataAwayIT {
     }
 
     private JsonNode metadata() throws IOException {
-        return api().get("/coordinator_status").orFail("status").params().at("/metadata");
+        return api().coordinatorStatus().at("/metadata");
     }
 
     private static List<String> uris(JsonNode metadata) {
@@ -183,13 +185,13 @@ class MetadataAwayIT {
     }
 
     private Api api() {
-        return Api.at(Objects.requireNonNull(coordinator).getEnvironment().getRequiredProperty("local.server.port", Integer.class));
+        return Objects.requireNonNull(coordinator).api();
     }
 
     private void startCoordinator(List<NodeAddress> owners) {
-        coordinator = CoordinatorNode.start(
-                HttpApi.application(CoordinatorNode.class, Map.of("server.port", 0, "server.address", "127.0.0.1", "lynse.health.interval", "500ms", "lynse.http.request-timeout", "6s")),
-                new CoordinatorSettings(cluster, folder.resolve("state.json"), ApiKeys.NONE, "c", "http://c:7637", Duration.ofSeconds(5), owners, LONG));
+        coordinator = Server.coordinator(
+                new CoordinatorSettings(cluster, folder.resolve("state.json"), ApiKeys.NONE, "c", "http://c:7637", Duration.ofSeconds(5), owners, LONG),
+                Map.of("server.address", "127.0.0.1", "lynse.health.interval", "500ms", "lynse.http.request-timeout", "6s"));
     }
 
     private void stopCoordinator() {

@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.Server;
+
 import io.lynse.tests.inprocess.ShardNodes;
 
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -55,7 +57,7 @@ class ReplacedPrimaryIT {
 
     @TempDir Path folder;
     private ShardNodes nodes;
-    private ConfigurableApplicationContext coordinator;
+    private Server coordinator;
     private Api api;
 
     @BeforeEach
@@ -71,9 +73,9 @@ class ReplacedPrimaryIT {
                 null, null, null, null);
         var settings = new CoordinatorSettings(
                 config, folder.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(owner), Duration.ofSeconds(120));
-        coordinator = CoordinatorNode.start(
-                HttpApi.application(CoordinatorNode.class, Map.of("server.port", 0, "lynse.health.interval", "200ms", "lynse.health.failures", 50)), settings);
-        api = Api.at(Integer.parseInt(coordinator.getEnvironment().getRequiredProperty("local.server.port"))).withTimeout(Duration.ofSeconds(90));
+        coordinator = Server.coordinator(
+                settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 50));
+        api = coordinator.api().withTimeout(Duration.ofSeconds(90));
     }
 
     @AfterEach
@@ -173,13 +175,13 @@ class ReplacedPrimaryIT {
     }
 
     private long promotions(PromotionCause cause) {
-        return coordinator.getBean(Promotions.class).count(GROUP, cause);
+        return coordinator.context().getBean(Promotions.class).count(GROUP, cause);
     }
 
     private void awaitReplica(int node) {
         String uri = nodes.addresses().get(node).uri();
         await().atMost(LONG).ignoreExceptions().until(() -> {
-            for (ReplicaImage replica : coordinator.getBean(MetadataAuthority.class).image().group(GROUP).replicas()) {
+            for (ReplicaImage replica : coordinator.context().getBean(MetadataAuthority.class).image().group(GROUP).replicas()) {
                 if (replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE) return true;
             }
             return false;

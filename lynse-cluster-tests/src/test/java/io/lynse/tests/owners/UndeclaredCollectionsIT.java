@@ -3,6 +3,8 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.Server;
+
 import io.lynse.tests.inprocess.ShardNodes;
 
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -39,11 +41,11 @@ class UndeclaredCollectionsIT {
             var cluster = ClusterConfigFile.parse(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("shard_groups", groups)));
             var settings = new CoordinatorSettings(
                     cluster, folder.resolve("state.json"), ApiKeys.NONE, "c", "http://c:7637", Duration.ofSeconds(5), List.of(nodes.addresses().getFirst()), LONG);
-            try (var coordinator = CoordinatorNode.start(
-                    HttpApi.application(CoordinatorNode.class, Map.of("server.port", 0, "server.address", "127.0.0.1", "lynse.health.interval", "200ms")), settings)) {
-                Api api = Api.at(coordinator.getEnvironment().getRequiredProperty("local.server.port", Integer.class));
+            try (var coordinator = Server.coordinator(
+                    settings, Map.of("server.address", "127.0.0.1", "lynse.health.interval", "200ms"))) {
+                Api api = coordinator.api();
                 await().atMost(LONG).untilAsserted(() -> {
-                    JsonNode info = api.get("/cluster_info?tables=false").orFail("/cluster_info").params();
+                    JsonNode info = api.clusterInfo();
                     assertThat(info.at("/shard_groups/0/leads").asBoolean()).isTrue();
                     assertThat(info.at("/shard_groups/1/leads").asBoolean()).isFalse();
                     assertThat(info.at("/shard_groups/1/nodes/0/state").asString()).isEqualTo("not_joined");

@@ -2,6 +2,9 @@ package io.lynse.tests.processes;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+import java.util.stream.IntStream;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -31,10 +34,7 @@ public final class ReplicatedGroup implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int ALL_ROWS = 10_000_000;
 
-    private final List<Node> members = new ArrayList<>();
-    private final Node owner;
-    private final Node coordinator;
-    private final Path folder;
+    private final Cluster cluster;
 
     public ReplicatedGroup(String test, int size, String... coordinatorFlags) throws IOException {
         this(test, size, Node.SHORT_LIVED, coordinatorFlags);
@@ -42,46 +42,37 @@ public final class ReplicatedGroup implements AutoCloseable {
 
     /** @param environment of the members of {@code sg0} */
     public ReplicatedGroup(String test, int size, Map<String, String> environment, String... coordinatorFlags) throws IOException {
-        folder = Repository.freshFolder(test);
-        List<Integer> ports = FreePorts.find(size + 2);
-        for (int i = 0; i < size; i++) members.add(Node.shard("m" + i, ports.get(i), folder, "--max-top-k", "0").in(environment)); // copies are read as a whole
-        owner = Node.shard("owner", ports.get(size), folder);
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", List.of(
-                        Map.of("name", "sg0", "primary", members.getFirst().uri(), "replicas", members.stream().skip(1).map(Node::uri).toList()),
-                        Map.of("name", "sg1", "primary", owner.uri())),
-                "metadata_owners", List.of(owner.uri()))));
-        coordinator = Node.coordinator(ports.get(size + 1), folder, coordinatorFlags);
+        List<String> members = IntStream.range(0, size).mapToObj(i -> "m" + i).toList();
+        cluster = Cluster.builder(test).group(members).group("owner").metadataOwners("owner")
+                .customize(members, node -> node.withFlags("--max-top-k", "0").in(environment)) // copies are read as a whole
+                .coordinatorFlags(coordinatorFlags)
+                .build();
     }
 
     public ReplicatedGroup start() throws IOException {
-        for (Node member : members) member.start();
-        owner.start();
-        members.forEach(Node::awaitReady);
-        owner.awaitReady();
-        coordinator.start().awaitReady();
+        cluster.startShardsFirst();
         return this;
     }
 
     public Node member(int place) {
-        return members.get(place);
+        return cluster.members(0).get(place);
     }
 
     /** The whole of group {@code sg1}, and alone with the metadata. */
     public Node owner() {
-        return owner;
+        return cluster.node("owner");
     }
 
     public Node coordinator() {
-        return coordinator;
+        return cluster.coordinator();
     }
 
     public Path folder() {
-        return folder;
+        return cluster.folder();
     }
 
     public Api api() {
-        return coordinator.api();
+        return cluster.api();
     }
 
     /** An operator's request, sent again while the metadata does not decide. */
@@ -98,7 +89,7 @@ public final class ReplicatedGroup implements AutoCloseable {
 
     /** {@code primary}, or the state of the replica, or empty: no member. */
     public String state(Node node) throws IOException {
-        JsonNode group = api().get("/cluster_info?tables=false").orFail("cluster_info").params().at("/shard_groups/0");
+        JsonNode group = api().clusterInfo().at("/shard_groups/0");
         if (group.path("primary").asString().equals(node.uri())) return "primary";
         return group.path("replicas").valueStream()
                 .filter(replica -> replica.path("uri").asString().equals(node.uri()))
@@ -114,15 +105,7 @@ public final class ReplicatedGroup implements AutoCloseable {
 
     /** How often {@code sg0} got a new primary epoch for that cause, as the coordinator's metrics have it. */
     public long promotions(String cause) throws IOException {
-        return Math.round(figure("lynse_promotions_total{cause=\"" + cause + "\",group=\"sg0\"}"));
-    }
-
-    /** As the coordinator's metrics have it. @param series its name and labels */
-    public double figure(String series) throws IOException {
-        return api().get("/metrics").orFail("/metrics").text().lines()
-                .filter(line -> line.startsWith(series + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
-                .findFirst().orElseThrow();
+        return Math.round(api().metric("lynse_promotions_total{cause=\"" + cause + "\",group=\"sg0\"}"));
     }
 
     /** A collection of two dimensions whose rows lie in both groups. */
@@ -141,8 +124,8 @@ public final class ReplicatedGroup implements AutoCloseable {
     public void awaitSameRows(Map<String, ?> collection) {
         String all = "/head_binary?database_name=%s&collection_name=%s&n=%d".formatted(collection.get("database_name"), collection.get("collection_name"), ALL_ROWS);
         await("the members have the same rows").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            byte[] expected = members.getFirst().api().get(all).orFail("head").body();
-            for (Node member : members) {
+            byte[] expected = member(0).api().get(all).orFail("head").body();
+            for (Node member : cluster.members(0)) {
                 if (!Arrays.equals(member.api().get(all).orFail("head").body(), expected)) return false;
             }
             return true;
@@ -151,8 +134,6 @@ public final class ReplicatedGroup implements AutoCloseable {
 
     @Override
     public void close() {
-        coordinator.close();
-        members.forEach(Node::close);
-        owner.close();
+        cluster.close();
     }
 }

@@ -91,9 +91,9 @@ class ReleasedClusterIT {
         fixture.assertNewRows(api);
         api.decided("/required_collection", Map.of("database_name", "released", "collection_name", "new", "dim", 2));
 
-        Pins.assertOffered("coordinator-routes.txt", coordinator.routes());
+        Pins.assertOffered("coordinator-routes.txt", ServerInterfaces.routes(coordinator));
         await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO)
-                .untilAsserted(() -> Pins.assertOffered("coordinator-metrics.txt", coordinator.metricNames()));
+                .untilAsserted(() -> Pins.assertOffered("coordinator-metrics.txt", ServerInterfaces.metricNames(coordinator)));
     }
 
     /** Retries, because a slow machine can cause an election at any time. The requests change nothing. */
@@ -111,7 +111,7 @@ class ReleasedClusterIT {
     }
 
     private static JsonNode info(Api api) throws IOException {
-        return api.get("/cluster_info?tables=false").orFail("/cluster_info").params();
+        return api.clusterInfo();
     }
 
     private Server startCoordinator(String cache) {

@@ -27,8 +27,8 @@ class ReleasedNodeIT {
             fixture.assertSameResponses(node.api(), _ -> true);
             fixture.writeNewRows(node.api());
             fixture.assertNewRows(node.api());
-            Pins.assertOffered("node-routes.txt", node.routes());
-            Pins.assertOffered("node-metrics.txt", node.metricNames());
+            Pins.assertOffered("node-routes.txt", ServerInterfaces.routes(node));
+            Pins.assertOffered("node-metrics.txt", ServerInterfaces.metricNames(node));
         }
         try (Server restarted = Server.node(directory)) {
             fixture.assertNewRows(restarted.api());

@@ -3,6 +3,8 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.tests.inprocess.Server;
+
 import io.lynse.tests.inprocess.RealNode;
 
 import io.lynse.coordinator.app.CoordinatorNode;
@@ -48,7 +50,7 @@ class TroubledMembersIT {
     @SuppressWarnings("NullAway.Init")
     private RealNode replica;
     @SuppressWarnings("NullAway.Init")
-    private ConfigurableApplicationContext coordinator;
+    private Server coordinator;
     @SuppressWarnings("NullAway.Init")
     private Api api;
 
@@ -63,9 +65,9 @@ class TroubledMembersIT {
                 null, null, null, null);
         var settings = new CoordinatorSettings(
                 config, folder.resolve("cache.json"), ApiKeys.of(KEY), "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(primaryOwns ? first : second.address()), LONG);
-        coordinator = CoordinatorNode.start(
-                HttpApi.application(CoordinatorNode.class, Map.of("server.port", 0, "lynse.health.interval", "200ms", "lynse.health.failures", 50, "lynse.http.request-timeout", "10s")), settings);
-        api = Api.at(Integer.parseInt(coordinator.getEnvironment().getRequiredProperty("local.server.port")));
+        coordinator = Server.coordinator(
+                settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 50, "lynse.http.request-timeout", "10s"));
+        api = coordinator.api();
         await().atMost(LONG).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.post("/required_collection", rows(Map.of("dim", 2))).status() == 200);
     }
 
@@ -200,7 +202,7 @@ class TroubledMembersIT {
     }
 
     private JsonNode info() throws IOException {
-        return api.get("/cluster_info?tables=false").orFail("/cluster_info").params();
+        return api.clusterInfo();
     }
 
     private static Map<String, Object> rows(Map<String, ?> more) {

@@ -1,18 +1,15 @@
 package io.lynse.tests.transport;
 
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.http.app.HttpApi;
-import io.lynse.http.app.ServeOptions;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.GrpcPort;
-import io.lynse.shard.app.ShardNode;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.linearizability.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -30,7 +26,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class BlockableCluster implements AutoCloseable {
 
-    private final List<ConfigurableApplicationContext> running = new ArrayList<>();
+    private final List<Server> running = new ArrayList<>();
     private final NodeAddress primary;
     final Link grpc;
     final Api api;
@@ -48,16 +44,14 @@ final class BlockableCluster implements AutoCloseable {
                 null, null, null, null, null, null, null, null);
         var settings = new CoordinatorSettings(
                 config, folder.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(20), List.of(nodes.get(2)), Duration.ofSeconds(120));
-        ConfigurableApplicationContext coordinator = CoordinatorNode.start(
-                HttpApi.application(CoordinatorNode.class, Map.of("server.port", 0, "lynse.health.interval", "2s", "lynse.health.failures", 3)), settings);
+        Server coordinator = Server.coordinator(
+                settings, Map.of("lynse.health.interval", "2s", "lynse.health.failures", 3));
         running.add(coordinator);
-        api = Api.at(Integer.parseInt(coordinator.getEnvironment().getRequiredProperty("local.server.port"))).withTimeout(Duration.ofSeconds(120));
+        api = coordinator.api().withTimeout(Duration.ofSeconds(120));
     }
 
     private void startShard(Path folder, NodeAddress node, int grpcPort) {
-        running.add(new ServeOptions().application(ShardNode.class, Map.of(
-                "lynse.data-dir", folder.resolve("node" + node.httpPort()).toString(), "server.port", node.httpPort(), "server.address", "127.0.0.1",
-                "lynse.grpc.port", grpcPort, "lynse.warm-up", false)).run());
+        running.add(Server.node(folder.resolve("node" + node.httpPort()), "127.0.0.1", node.httpPort(), Map.of("lynse.grpc.port", grpcPort)));
     }
 
     String primaryUri() {
@@ -65,7 +59,7 @@ final class BlockableCluster implements AutoCloseable {
     }
 
     JsonNode info() throws IOException {
-        return api.get("/cluster_info?tables=false").orFail("/cluster_info").params();
+        return api.clusterInfo();
     }
 
     /** By which way the coordinator reaches the primary of {@code sg0}. */
@@ -75,7 +69,7 @@ final class BlockableCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (ConfigurableApplicationContext node : running.reversed()) node.close();
+        for (Server node : running.reversed()) node.close();
         grpc.close();
     }
 }

@@ -3,6 +3,8 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.testkit.http.ApiResponse;
+
 import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -86,17 +88,17 @@ class DamagedNodeIT {
         byte[] before = Files.readAllBytes(damaged);
         try (var node = RunningNode.start(directory)) {
             assertThat(node.get("/healthz").status()).isEqualTo(200);
-            RunningNode.Answer ready = node.get("/readyz");
+            ApiResponse ready = node.get("/readyz");
             assertThat(ready.status()).isEqualTo(503);
             String trouble = ready.json().at("/trouble").stringValue();
             assertThat(trouble).contains(damaged.toString(), "is damaged", "restore " + directory, "empty directory");
             for (String path : List.of("/search", "/add", "/list_databases", "/show_collections")) {
-                RunningNode.Answer refused = path.equals("/list_databases") ? node.get(path) : node.post(path, GOOD + ",\"ids\":[3],\"vector\":[1,0],\"vectors\":[[1,1]]}");
+                ApiResponse refused = path.equals("/list_databases") ? node.get(path) : node.post(path, GOOD + ",\"ids\":[3],\"vector\":[1,0],\"vectors\":[[1,1]]}");
                 assertThat(refused.status()).as(path).isEqualTo(503);
                 assertThat(refused.json().at("/code").stringValue()).isEqualTo("unavailable");
                 assertThat(refused.json().at("/error").stringValue()).isEqualTo(trouble);
             }
-            assertThat(node.get("/metrics").body()).contains(
+            assertThat(node.get("/metrics").text()).contains(
                     "lynse_quarantined 1.0", "lynse_unavailable_collections 0.0", "lynse_last_lsn", "lynse_disk_free_bytes NaN");
 
             ProbeReply probe = asked(node, stub -> stub.probe(ProbeRequest.getDefaultInstance()));
@@ -114,15 +116,15 @@ class DamagedNodeIT {
         Path damaged = files(directory.resolve(FOLDER_OF_BAD), kind).getFirst();
         flipAByteInTheMiddleOfWhatIsWritten(damaged);
         try (var node = RunningNode.start(directory)) {
-            RunningNode.Answer ready = node.get("/readyz");
+            ApiResponse ready = node.get("/readyz");
             assertThat(ready.status()).isEqualTo(200);
             assertThat(ready.json().at("/trouble").isMissingNode()).isTrue();
             String reason = ready.json().at("/unavailable_collections/docs~1bad").stringValue();
             assertThat(reason).contains(directory.resolve(FOLDER_OF_BAD).toString(), "restore", "drop the collection");
-            assertThat(node.get("/metrics").body()).contains("lynse_quarantined 0.0", "lynse_unavailable_collections 1.0", "lynse_rows 2.0");
+            assertThat(node.get("/metrics").text()).contains("lynse_quarantined 0.0", "lynse_unavailable_collections 1.0", "lynse_rows 2.0");
 
             for (String path : List.of("/search", "/add", "/upsert", "/delete", "/head", "/collection_shape", "/compact")) {
-                RunningNode.Answer refused = node.post(path, BAD + ",\"ids\":[3],\"vector\":[1,0],\"vectors\":[[1,1]],\"n\":1}");
+                ApiResponse refused = node.post(path, BAD + ",\"ids\":[3],\"vector\":[1,0],\"vectors\":[[1,1]],\"n\":1}");
                 assertThat(refused.status()).as(path).isEqualTo(503);
                 assertThat(refused.json().at("/error").stringValue()).as(path).isEqualTo(reason);
             }

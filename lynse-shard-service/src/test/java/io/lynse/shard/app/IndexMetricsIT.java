@@ -61,7 +61,7 @@ class IndexMetricsIT {
     }
 
     private static String metrics(RunningNode node) {
-        return node.get("/metrics").body();
+        return node.get("/metrics").text();
     }
 
     private static String state(String state, int value) {

@@ -1,35 +1,20 @@
 package io.lynse.shard.app;
 
 import io.lynse.http.app.ServeOptions;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A whole node in this JVM on ports of its own, and an HTTP client of it. */
 final class RunningNode implements AutoCloseable {
 
-    static final JsonMapper JSON = new JsonMapper();
-
     final ConfigurableApplicationContext context;
-    private final HttpClient client = HttpClient.newHttpClient();
     private final @Nullable String key;
-
-    record Answer(int status, String body) {
-        JsonNode json() {
-            return JSON.readTree(body);
-        }
-    }
 
     static RunningNode start(Path directory) {
         return start(directory, Map.of(), null);
@@ -55,34 +40,28 @@ final class RunningNode implements AutoCloseable {
         return context.getEnvironment().getRequiredProperty("lynse.grpc.local-port", Integer.class);
     }
 
-    Answer get(String path) {
-        return send(request(path).GET());
-    }
-
-    Answer post(String path, String json) {
-        return send(request(path).header("content-type", "application/json").POST(BodyPublishers.ofString(json)));
-    }
-
-    private HttpRequest.Builder request(String path) {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort() + path));
-        return key == null ? request : request.header("authorization", "Bearer " + key);
-    }
-
-    private Answer send(HttpRequest.Builder request) {
+    ApiResponse get(String path) {
         try {
-            HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body());
+            return api().get(path);
         } catch (IOException failed) {
             throw new AssertionError(failed);
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(stopped);
         }
+    }
+
+    ApiResponse post(String path, String json) {
+        try {
+            return api().postJson(path, json);
+        } catch (IOException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+
+    private Api api() {
+        return Api.at(httpPort()).withKey(key == null ? "" : key);
     }
 
     @Override
     public void close() {
-        client.close();
         context.close();
     }
 }

@@ -3,6 +3,10 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.LynseProcess;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,117 +31,89 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ShardMainE2E {
 
-    private static final Path LAUNCHER = Path.of("..", "bin", "lynse");
     private static final Duration START_TIMEOUT = Duration.ofSeconds(300); // on a machine that does much else; a process that ends is noticed at once
 
     @TempDir
     Path directory;
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<LynseProcess> started = new ArrayList<>();
 
     @AfterEach
-    void leaveNoProcess() throws InterruptedException {
-        for (Process process : started) process.destroyForcibly().waitFor(); // before its folder is removed
+    void leaveNoProcess() {
+        for (LynseProcess process : started) process.kill(); // before its folder is removed
     }
 
     @Test
     void drainsOnTermAndLosesNothingToKill() throws Exception {
-        int port = FreePort.find();
-        Process first = serve("--port", "" + port, "--data-dir=" + directory.resolve("data"));
-        awaitReady(first, port);
-        assertThat(Files.readString(out(first))).contains("Starting LynseDB server on 127.0.0.1:" + port + " (root: " + directory.resolve("data") + ")\n");
-        assertThat(out(first)).content().as("the log in a file is JSON").contains("\"message\":\"grpc listening\"");
+        int port = FreePorts.find(1).getFirst();
+        LynseProcess first = serve("--port", "" + port, "--data-dir=" + directory.resolve("data"));
+        first.awaitReady(Api.at(port));
+        assertThat(first.output()).contains("Starting LynseDB server on 127.0.0.1:" + port + " (root: " + directory.resolve("data") + ")\n");
+        assertThat(first.output()).as("the log in a file is JSON").contains("\"message\":\"grpc listening\"");
         post(port, "/create_database", "{\"database_name\":\"docs\"}");
         post(port, "/required_collection", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"dim\":1}");
         post(port, "/add", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1]]}");
-        first.destroyForcibly().waitFor();
+        first.kill();
 
-        Process second = serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
-        awaitReady(second, port);
+        LynseProcess second = serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
+        second.awaitReady(Api.at(port));
         post(port, "/add", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[2],\"vectors\":[[2]]}");
-        second.destroy();
-        assertThat(second.waitFor(1, TimeUnit.MINUTES)).as("stops on TERM").isTrue();
+        second.stop(Duration.ofMinutes(1));
 
-        Process third = serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
-        awaitReady(third, port);
+        LynseProcess third = serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
+        third.awaitReady(Api.at(port));
         assertThat(post(port, "/collection_shape", "{\"database_name\":\"docs\",\"collection_name\":\"c\"}")).contains("[2,1]");
     }
 
     @Test
     void anErrorAtTheStartIsOneLineAndNoStackTrace() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
-        Process unusable = serve("--port", "" + FreePort.find(), "--data-dir", file.toString());
+        LynseProcess unusable = serve("--port", "" + FreePorts.find(1).getFirst(), "--data-dir", file.toString());
         assertRefused(unusable, file.toString());
 
         assertRefused(serve("--prot", "1"), "--prot");
 
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Process late = serve("--port", "" + taken.getLocalPort(), "--data-dir", directory.resolve("data").toString());
+            LynseProcess late = serve("--port", "" + taken.getLocalPort(), "--data-dir", directory.resolve("data").toString());
             assertRefused(late, "port " + taken.getLocalPort() + " (HTTP)");
         }
     }
 
     @Test
     void printsTheVersionFromTheManifest() throws Exception {
-        Process process = serve("--version");
-        assertThat(process.waitFor()).isZero();
-        assertThat(Files.readAllLines(out(process))).anyMatch(line -> line.matches("lynse \\d+\\.\\d+\\.\\d+.*"));
+        LynseProcess process = serve("--version");
+        assertThat(process.awaitExit()).isZero();
+        assertThat(process.output().lines()).anyMatch(line -> line.matches("lynse \\d+\\.\\d+\\.\\d+.*"));
     }
 
     @Test
     void theTextLogHasReadableLinesAndNoFrameworkMessages() throws Exception {
-        int port = FreePort.find();
-        Process process = serve("--port=" + port, "--data-dir=" + directory.resolve("data"), "--log-format=text");
-        awaitReady(process, port);
-        await().atMost(START_TIMEOUT).untilAsserted(() -> assertThat(out(process)).content()
+        int port = FreePorts.find(1).getFirst();
+        LynseProcess process = serve("--port=" + port, "--data-dir=" + directory.resolve("data"), "--log-format=text");
+        process.awaitReady(Api.at(port));
+        await().atMost(START_TIMEOUT).untilAsserted(() -> assertThat(process.output())
                 .containsPattern("(?m)^[-0-9]+ [:.0-9]+ INFO  server started .*port=\"" + port + "\""));
-        assertThat(out(process)).content().doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
+        assertThat(process.output()).doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
     }
 
-    private void assertRefused(Process process, String named) throws Exception {
-        assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-        String all = Files.readString(out(process));
-        assertThat(process.exitValue()).as(all).isNotZero();
+    private void assertRefused(LynseProcess process, String named) {
+        int exitCode = process.awaitExit();
+        String all = process.output();
+        assertThat(exitCode).as(all).isNotZero();
         assertThat(all).contains(named).doesNotContain("\tat ").doesNotContain("Exception");
     }
 
-    private Process serve(String... flags) throws IOException {
-        var command = new ArrayList<>(List.of(LAUNCHER.toString(), "serve"));
-        command.addAll(List.of(flags));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(directory.resolve("out-" + started.size()).toFile());
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("LYNSE_") || name.equals("PORT"));
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("LYNSE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlynse.warm-up=false");
-        Process process = builder.start();
+    private LynseProcess serve(String... flags) throws IOException {
+        var arguments = new ArrayList<>(List.of("serve"));
+        arguments.addAll(List.of(flags));
+        var environment = Map.of(
+                "JAVA_HOME", System.getProperty("java.home"), "LYNSE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlynse.warm-up=false");
+        LynseProcess process = LynseProcess.start("out-" + started.size(), directory, environment, arguments);
         started.add(process);
         return process;
     }
 
-    private Path out(Process process) {
-        return directory.resolve("out-" + started.indexOf(process));
-    }
-
-    private void awaitReady(Process process, int port) {
-        await().atMost(START_TIMEOUT).until(() -> {
-            if (!process.isAlive()) throw new AssertionError(Files.readString(out(process)));
-            try (var client = HttpClient.newHttpClient()) {
-                return client.send(HttpRequest.newBuilder(uri(port, "/readyz")).build(), BodyHandlers.ofString()).statusCode() == 200;
-            } catch (IOException notYet) {
-                return false;
-            }
-        });
-    }
-
-    private static String post(int port, String path, String json) throws Exception {
-        try (var client = HttpClient.newHttpClient()) {
-            var response = client.send(HttpRequest.newBuilder(uri(port, path)).header("content-type", "application/json").POST(BodyPublishers.ofString(json)).build(), BodyHandlers.ofString());
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-            return response.body();
-        }
-    }
-
-    private static URI uri(int port, String path) {
-        return URI.create("http://127.0.0.1:" + port + path);
+    private static String post(int port, String path, String json) throws IOException {
+        return Api.at(port).postJson(path, json).orFail(path).text();
     }
 }

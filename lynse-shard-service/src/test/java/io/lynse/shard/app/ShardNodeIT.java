@@ -51,7 +51,7 @@ class ShardNodeIT {
             assertThat(search(node)).isEqualTo("[2,\"one\"]");
             var head = node.post("/head", COLLECTION + "}").json().at("/params/head");
             assertThat(head.toString()).isEqualTo("[[[1.0,0.0],[0.0,2.0]],[\"one\",2],[{\"n\":1},{}]]");
-            assertThat(node.post("/add", COLLECTION + ",\"ids\":[2],\"vectors\":[[1,1]]}").body()).contains("external id 2 already exists");
+            assertThat(node.post("/add", COLLECTION + ",\"ids\":[2],\"vectors\":[[1,1]]}").text()).contains("external id 2 already exists");
             assertThat(node.post("/add", COLLECTION + ",\"ids\":[3],\"vectors\":[[1,1]]}").status()).isEqualTo(200);
         }
     }
@@ -73,7 +73,7 @@ class ShardNodeIT {
             assertThat(node.get("/readyz").json().at("/root_path").stringValue()).isEqualTo(directory.toString());
             assertThat(node.get("/healthz").json().at("/status").stringValue()).isEqualTo("ok");
             assertThat(node.get("/").json().at("/message").stringValue()).isEqualTo("LynseDB HTTP API");
-            assertThat(node.get("/metrics").body())
+            assertThat(node.get("/metrics").text())
                     .contains("lynse_rows 2.0", "lynse_last_lsn 3.0", "lynse_primary_epoch 1.0", "lynse_role{role=\"standalone\"} 1.0");
         }
     }
@@ -107,7 +107,7 @@ class ShardNodeIT {
             for (String path : List.of("/required_collection", "/create_database")) {
                 var refused = node.post(path, "{\"database_name\":\"docs\",\"collection_name\":\"articles\",\"drop_if_exists\":true}");
                 assertThat(refused.status()).as(path).isEqualTo(409);
-                assertThat(refused.body()).contains("http://door:7637");
+                assertThat(refused.text()).contains("http://door:7637");
             }
 
             var membership = node.context.getBean(NodeMembership.class);

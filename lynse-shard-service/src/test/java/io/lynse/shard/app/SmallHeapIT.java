@@ -3,6 +3,10 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.LynseProcess;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -42,7 +46,7 @@ class SmallHeapIT {
 
     private static int port;
     @SuppressWarnings("NullAway.Init")
-    private static Process node;
+    private static LynseProcess node;
 
     @TempDir
     static Path directory;
@@ -51,13 +55,13 @@ class SmallHeapIT {
 
     @BeforeAll
     static void start() throws Exception {
-        port = FreePort.find();
+        port = FreePorts.find(1).getFirst();
         launch();
     }
 
     @AfterAll
     static void stop() throws Exception {
-        node.destroyForcibly().waitFor();
+        node.kill();
     }
 
     @AfterEach
@@ -65,7 +69,7 @@ class SmallHeapIT {
         await().atMost(Duration.ofMinutes(2)).until(() -> text(get("/metrics")),
                 metrics -> metrics.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0") && metrics.contains("lynse_request_memory_bytes{kind=\"off_heap\"} 0.0"));
         assertThat(node.isAlive()).isTrue();
-        assertThat(Files.readString(directory.resolve("out"))).doesNotContain("OutOfMemoryError").doesNotContain("\"level\":\"ERROR\"");
+        assertThat(node.output()).doesNotContain("OutOfMemoryError").doesNotContain("\"level\":\"ERROR\"");
         client.close();
     }
 
@@ -73,7 +77,7 @@ class SmallHeapIT {
     void takesABodyLargerThanTheHeapAndHasItAfterAKill() throws Exception {
         createCollection("large");
         assertStatus(bulk("large"), 200);
-        node.destroyForcibly().waitFor();
+        node.kill();
         launch();
         assertThat(text(json("/collection_shape", named("large") + "}"))).contains("[" + ROWS + "," + DIMENSION + "]");
     }
@@ -227,23 +231,12 @@ class SmallHeapIT {
     }
 
     private static void launch() throws Exception {
-        node = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        node = LynseProcess.startJvm("node", directory, List.of(
                         "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "--add-modules", "jdk.incubator.vector",
                         "-Xmx96m", "-XX:-G1UseAdaptiveIHOP", "-XX:+ExitOnOutOfMemoryError", "-Dlynse.warm-up=false", "-Dlynse.http.request-memory=450MB",
                         "-cp", System.getProperty("java.class.path"), ShardMain.class.getName(),
-                        "--port", Integer.toString(port), "--data-dir", directory.resolve("data").toString()))
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("out").toFile())).start();
-        try (var waiting = HttpClient.newHttpClient()) {
-            await().atMost(Duration.ofMinutes(5)).until(() -> { // its log may be larger than its heap
-                if (!node.isAlive()) throw new AssertionError(Files.readString(directory.resolve("out")));
-                try {
-                    return waiting.send(request("/readyz").build(), BodyHandlers.discarding()).statusCode() == 200;
-                } catch (IOException notYet) {
-                    return false;
-                }
-            });
-        }
+                        "--port", Integer.toString(port), "--data-dir", directory.resolve("data").toString()));
+        node.awaitReady(Api.at(port)); // its log may be larger than its heap
     }
 
     private static byte[] vectors() {

@@ -18,9 +18,9 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
-import io.lynse.shard.app.FreePort;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
+import io.lynse.testkit.process.FreePorts;
 import io.lynse.wire.v1.ChangeOwnersRequest;
 import io.lynse.wire.v1.DescribeOwnerRequest;
 import io.lynse.wire.v1.JoinOwnersRequest;
@@ -211,7 +211,7 @@ final class OwnerCluster implements AutoCloseable {
     }
 
     Node add(String id) throws IOException {
-        return add(id, FreePort.find());
+        return add(id, FreePorts.find(1).getFirst());
     }
 
     Node add(String id, int port) throws IOException {

@@ -124,6 +124,23 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         return await().atMost(Duration.ofSeconds(120)).pollDelay(Duration.ZERO).until(() -> post(path, body), answer -> !answer.undecided());
     }
 
+    /** Returns a coordinator's {@code /cluster_info}, without the bucket tables. */
+    public JsonNode clusterInfo() throws IOException {
+        return get("/cluster_info?tables=false").orFail("/cluster_info").params();
+    }
+
+    public JsonNode coordinatorStatus() throws IOException {
+        return get("/coordinator_status").orFail("/coordinator_status").params();
+    }
+
+    /** Returns the value of one series from {@code /metrics}. The series is the metric name followed by its labels, if it has any. */
+    public double metric(String series) throws IOException {
+        return get("/metrics").orFail("/metrics").text().lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
+                .findFirst().orElseThrow();
+    }
+
     /** The {@code params} of an answer that must be a success. */
     public JsonNode call(String path, Map<String, ?> body) throws IOException {
         return post(path, body).orFail(path).params();

@@ -2,6 +2,9 @@ package io.lynse.testkit.process;
 
 import static org.awaitility.Awaitility.await;
 
+import java.util.LinkedHashMap;
+import java.util.Objects;
+
 import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,56 +17,71 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Shard groups of one node each and a coordinator, described by a {@code cluster.json} in the same folder. */
+/**
+ * A cluster of real processes. Its {@code cluster.json}, data directories and logs are in one folder. Not thread-safe.
+ *
+ * <pre>{@code
+ * try (Cluster cluster = Cluster.builder("my-test").group("a", "b").metadataOwners("a").build()) {
+ *     cluster.start().awaitServing();
+ *     cluster.node("b").kill();
+ * }
+ * }</pre>
+ */
 public final class Cluster implements AutoCloseable {
 
     private static final Duration SERVES_TIMEOUT = Duration.ofSeconds(120);
 
     private final Path folder;
-    private final List<Node> primaries;
-    private final Node coordinator;
+    private final Map<String, Node> nodesByName = new LinkedHashMap<>();
+    private final List<List<String>> groups;
+    private final List<String> coordinatorNames;
 
-    private Cluster(Path folder, List<Node> primaries, Node coordinator) {
+    /** @param nodes shard nodes first, then coordinators */
+    Cluster(Path folder, List<Node> nodes, List<List<String>> groups, List<String> coordinatorNames) {
         this.folder = folder;
-        this.primaries = primaries;
-        this.coordinator = coordinator;
+        this.groups = List.copyOf(groups);
+        this.coordinatorNames = new ArrayList<>(coordinatorNames);
+        nodes.forEach(this::add);
     }
 
-    /** Lays out a cluster without starting it. */
-    public static Cluster of(String test, int groups, List<String> shardFlags, List<String> coordinatorFlags) throws IOException {
-        return of(test, groups, shardFlags, coordinatorFlags, Node.SHORT_LIVED);
+    /** Returns a builder for a cluster in the {@linkplain Repository#freshFolder fresh folder} with this name. */
+    public static ClusterBuilder builder(String folderName) throws IOException {
+        return builder(Repository.freshFolder(folderName));
     }
 
-    /** @param environment of every process */
-    public static Cluster of(String test, int groups, List<String> shardFlags, List<String> coordinatorFlags, Map<String, String> environment)
-            throws IOException {
-        Path folder = Repository.freshFolder(test);
-        List<Integer> ports = FreePorts.find(groups + 1);
-        var primaries = new ArrayList<Node>();
-        var described = new ArrayList<Map<String, ?>>();
-        for (int group = 0; group < groups; group++) {
-            Node node = Node.shard("sg" + group, ports.get(group), folder, shardFlags.toArray(String[]::new)).in(environment);
-            primaries.add(node);
-            described.add(Map.of("name", node.name(), "primary", node.uri()));
-        }
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("shard_groups", described)));
-        Node coordinator = Node.coordinator(ports.get(groups), folder, coordinatorFlags.toArray(String[]::new)).in(environment);
-        return new Cluster(folder, List.copyOf(primaries), coordinator);
+    /** Returns a builder for a cluster in an existing folder. */
+    public static ClusterBuilder builder(Path folder) {
+        return new ClusterBuilder(folder);
     }
 
+    /** Starts all processes and returns without waiting for them. */
     public Cluster start() throws IOException {
         for (Node node : nodes()) node.start();
         return this;
     }
 
+    /** Starts the shard nodes, then starts the coordinators when the shard nodes are ready. Waits until all are ready. */
+    public Cluster startShardsFirst() throws IOException {
+        for (List<Node> stage : List.of(shards(), coordinators())) {
+            for (Node node : stage) node.start();
+            stage.forEach(Node::awaitReady);
+        }
+        return this;
+    }
+
+    /** Waits until every process reports that it is ready. */
+    public Cluster awaitReady() {
+        nodes().forEach(Node::awaitReady);
+        return this;
+    }
+
     /** Waits until every process answers and every group takes writes. */
     public Cluster awaitServing() {
-        nodes().forEach(Node::awaitReady);
-        return awaitWritable();
+        return awaitReady().awaitWritable();
     }
 
     /** Writes the same few rows until it works; there are enough of them to fall into every group. */
-    Cluster awaitWritable() {
+    private Cluster awaitWritable() {
         await().atMost(SERVES_TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             boolean named = succeeds("/create_database", Map.of("database_name", "probe"))
                     && succeeds("/required_collection", Map.of("database_name", "probe", "collection_name", "rows", "dim", 1));
@@ -81,28 +99,68 @@ public final class Cluster implements AutoCloseable {
         order.forEach(Node::kill);
     }
 
+    /** Adds a coordinator on a free loopback port, without starting it. The builder's settings do not apply to it. */
+    public Node addCoordinator(String name, String... flags) {
+        add(Node.coordinator(name, FreePorts.find(1).getFirst(), folder, flags));
+        coordinatorNames.add(name);
+        return node(name);
+    }
+
+    private void add(Node node) {
+        if (nodesByName.putIfAbsent(node.name(), node) != null) throw new IllegalArgumentException("duplicate node name: " + node.name());
+    }
+
+    /** Replaces a stopped node with one that has other environment variables. Returns the new node, which is not started. */
+    public Node reconfigure(String name, Map<String, String> environment) {
+        if (node(name).isAlive()) throw new IllegalStateException("cannot reconfigure " + name + " while it is running");
+        nodesByName.put(name, node(name).in(environment));
+        return node(name);
+    }
+
+    public Node node(String name) {
+        return Objects.requireNonNull(nodesByName.get(name), () -> "no node " + name + " among " + nodesByName.keySet());
+    }
+
+    /** Returns the shard nodes, then the coordinators. */
     public List<Node> nodes() {
-        return Stream.concat(primaries.stream(), Stream.of(coordinator)).toList();
+        return List.copyOf(nodesByName.values());
     }
 
+    /** Returns the members of all groups, then the metadata owners that belong to no group. */
+    public List<Node> shards() {
+        return nodes().stream().filter(node -> !coordinatorNames.contains(node.name())).toList();
+    }
+
+    /** Returns the members of a group as {@code cluster.json} lists them, the initial primary first. */
+    public List<Node> members(int group) {
+        return groups.get(group).stream().map(this::node).toList();
+    }
+
+    /** Returns the initial primary of a group. After a failover, another member can be the primary. */
     public Node primary(int group) {
-        return primaries.get(group);
+        return members(group).getFirst();
     }
 
+    public List<Node> coordinators() {
+        return coordinatorNames.stream().map(this::node).toList();
+    }
+
+    /** Returns the first coordinator. */
     public Node coordinator() {
-        return coordinator;
+        return node(coordinatorNames.getFirst());
     }
 
+    /** Returns a client of the first coordinator. */
     public Api api() {
-        return coordinator.api();
+        return coordinator().api();
     }
 
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 
     @Override
     public void close() {
-        nodes().forEach(Node::close);
+        nodes().reversed().forEach(Node::close);
     }
 }

@@ -68,6 +68,17 @@ public final class LynseProcess implements AutoCloseable {
         var command = new ArrayList<>(within);
         command.add(Repository.root().resolve("bin/lynse").toString());
         command.addAll(arguments);
+        return launch(name, folder, variables, command);
+    }
+
+    /** Runs {@code java ARGUMENTS} with the JDK of the tests, for a server that needs no packaged jar. The output is appended to {@code FOLDER/NAME.log}. */
+    public static LynseProcess startJvm(String name, Path folder, List<String> arguments) throws IOException {
+        var command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(arguments);
+        return launch(name, folder, Map.of(), command);
+    }
+
+    private static LynseProcess launch(String name, Path folder, Map<String, String> variables, List<String> command) throws IOException {
         Path output = folder.resolve(name + ".log");
         var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
@@ -83,9 +94,14 @@ public final class LynseProcess implements AutoCloseable {
     /** Waits until the server says that it can serve; a process that ends instead fails the test with its last words. */
     public void awaitReady(Api api) {
         await().atMost(START_TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
-            if (!process.isAlive()) throw new AssertionError(name + " ended with " + process.exitValue() + ":\n" + tail());
+            assertAlive();
             return answersReady(api);
         });
+    }
+
+    /** Fails the test with the end of the output if the process has exited. */
+    public void assertAlive() {
+        if (!process.isAlive()) throw new AssertionError(name + " ended with " + process.exitValue() + ":\n" + tail());
     }
 
     public static boolean answersReady(Api api) {
@@ -96,7 +112,7 @@ public final class LynseProcess implements AutoCloseable {
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
@@ -115,7 +131,7 @@ public final class LynseProcess implements AutoCloseable {
     }
 
     /** @param name without SIG */
-    void signal(String name) throws IOException {
+    public void signal(String name) throws IOException {
         Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start();
         try {
             if (kill.waitFor() != 0) throw new AssertionError("no process " + pid() + " for SIG" + name);
@@ -127,14 +143,23 @@ public final class LynseProcess implements AutoCloseable {
 
     /** SIGTERM, as a service manager would. @return the exit code */
     int stop() {
+        return stop(STOP_TIMEOUT);
+    }
+
+    /** Sends SIGTERM and returns the exit code. Fails the test if the process does not exit within the timeout. */
+    public int stop(Duration timeout) {
         process.destroy();
-        return awaitExit();
+        return awaitExit(timeout);
     }
 
     public int awaitExit() {
+        return awaitExit(STOP_TIMEOUT);
+    }
+
+    private int awaitExit(Duration timeout) {
         try {
-            if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                throw new AssertionError(name + " did not end within " + STOP_TIMEOUT + ":\n" + tail());
+            if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS))
+                throw new AssertionError(name + " did not end within " + timeout + ":\n" + tail());
             return process.exitValue();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One node over all its runs: place, folder and flags stay, processes come and go. Not thread-safe. */
@@ -62,15 +63,19 @@ public final class Node implements AutoCloseable {
 
     /** A coordinator of the cluster that {@code FOLDER/cluster.json} describes. */
     public static Node coordinator(int port, Path folder, String... flags) {
-        return serving("coordinator", Place.loopback(port), folder, coordinating("./cluster_state.cache.json"), flags);
+        return coordinator(Place.loopback(port), folder, flags);
+    }
+
+    static Node coordinator(Place place, Path folder, String... flags) {
+        return serving("coordinator", place, folder, coordinating("./cluster_state.cache.json"), flags);
     }
 
     /** One of several coordinators, with a cache of its own. */
-    public static Node coordinator(String name, int port, Path folder, String... flags) {
+    static Node coordinator(String name, int port, Path folder, String... flags) {
         return coordinator(name, Place.loopback(port), folder, flags);
     }
 
-    public static Node coordinator(String name, Place place, Path folder, String... flags) {
+    static Node coordinator(String name, Place place, Path folder, String... flags) {
         return serving(name, place, folder, coordinating("./" + name + ".cache.json"), flags);
     }
 
@@ -96,6 +101,11 @@ public final class Node implements AutoCloseable {
     /** The same node in another environment. */
     public Node in(Map<String, String> environment) {
         return new Node(name, place, folder, arguments, environment);
+    }
+
+    /** Returns a copy of this node with additional command-line flags. */
+    public Node withFlags(String... flags) {
+        return new Node(name, place, folder, Stream.concat(arguments.stream(), Stream.of(flags)).toList(), variables);
     }
 
     public Node start() throws IOException {

@@ -52,7 +52,7 @@ class IdempotencyE2E {
     @Tag("long")
     @Test
     void aClusterRemembers() throws Exception {
-        try (Cluster cluster = Cluster.of("idempotency-cluster", 2, List.of(), List.of())) {
+        try (Cluster cluster = Cluster.builder("idempotency-cluster").singleNodeGroups(2).build()) {
             cluster.start().awaitServing();
             create(cluster.api());
             Written first = writeEachSeveralTimes(cluster.api());

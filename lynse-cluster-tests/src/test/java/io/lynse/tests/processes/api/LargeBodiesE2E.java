@@ -3,6 +3,8 @@ package io.lynse.tests.processes.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.LynseProcess;
+
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;
 
@@ -44,7 +46,7 @@ class LargeBodiesE2E {
 
     @BeforeAll
     void start() throws IOException {
-        cluster = Cluster.of("large-bodies", 2, List.of(), List.of(), ENVIRONMENT).start().awaitServing();
+        cluster = Cluster.builder("large-bodies").singleNodeGroups(2).environment(ENVIRONMENT).build().start().awaitServing();
         cluster.api().decided("/create_database", Map.of("database_name", "d"));
     }
 

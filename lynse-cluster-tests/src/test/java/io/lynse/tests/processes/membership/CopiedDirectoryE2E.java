@@ -107,7 +107,7 @@ class CopiedDirectoryE2E {
             group.done("add-replica", added);
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> info().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
             assertThat(Files.list(adopted.dataFolder()).map(file -> file.getFileName().toString())).anyMatch(name -> name.startsWith("metadata.of-"));
-            JsonNode owners = group.api().get("/coordinator_status").orFail("coordinator_status").params();
+            JsonNode owners = group.api().coordinatorStatus();
             assertThat(owners.toString()).contains(owner.uri()).doesNotContain("copied data directory");
             group.done("switchover", Map.of("group", "sg1"));
         }
@@ -125,7 +125,7 @@ class CopiedDirectoryE2E {
     }
 
     private JsonNode info() throws IOException {
-        return group.api().get("/cluster_info?tables=false").orFail("cluster_info").params();
+        return group.api().clusterInfo();
     }
 
     private JsonNode node(Node wanted) throws IOException {

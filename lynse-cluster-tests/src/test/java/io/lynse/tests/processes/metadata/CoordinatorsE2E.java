@@ -1,12 +1,14 @@
 package io.lynse.tests.processes.metadata;
 
-import static io.lynse.tests.processes.metadata.Coordinators.awaitLeading;
-import static io.lynse.tests.processes.metadata.Coordinators.awaitRole;
-import static io.lynse.tests.processes.metadata.Coordinators.leads;
-import static io.lynse.tests.processes.metadata.Coordinators.leaseEpoch;
-import static io.lynse.tests.processes.metadata.Coordinators.status;
+import static io.lynse.testkit.process.CoordinatorStatus.awaitLeadership;
+import static io.lynse.testkit.process.CoordinatorStatus.awaitRole;
+import static io.lynse.testkit.process.CoordinatorStatus.isLeader;
+import static io.lynse.testkit.process.CoordinatorStatus.leaseEpoch;
+import static io.lynse.testkit.process.CoordinatorStatus.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.Cluster;
 
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.Traffic;
@@ -43,18 +45,24 @@ class CoordinatorsE2E {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Map<String, Object> ROWS = Map.of("database_name", "ha", "collection_name", "rows");
 
-    private Coordinators cluster;
+    private Cluster cluster;
     private Node first;
     private Node second;
 
     @BeforeAll
     void start() throws IOException {
-        cluster = new Coordinators("coordinators", "--coordinator-lease-secs", LEASE_SECS);
-        first = cluster.start("c1", "c1");
+        cluster = Cluster.builder("coordinators").singleNodeGroups(3).metadataOwners("sg0", "sg1", "sg2").coordinators().build();
+        cluster.start().awaitReady();
+        first = startCoordinator("c1", "c1");
         assertThat(status(first).path("role").asString()).isEqualTo("single");
-        second = cluster.start("c2", "c2");
+        second = startCoordinator("c2", "c2");
         awaitRole(first, "leader");
         awaitRole(second, "standby");
+    }
+
+    /** Adds a coordinator to the cluster and waits until it is ready. Two coordinators can have the same id. */
+    private Node startCoordinator(String name, String id) throws IOException {
+        return cluster.addCoordinator(name, "--coordinator-id", id, "--coordinator-lease-secs", LEASE_SECS).start().awaitReady();
     }
 
     @AfterAll
@@ -79,7 +87,7 @@ class CoordinatorsE2E {
         first.pause();
         // It is asked while it sleeps, and finds that in its ear when it wakes up.
         CompletableFuture<ApiResponse> late = CompletableFuture.supplyAsync(() -> create(first, "late"));
-        Duration takeover = awaitLeading(second);
+        Duration takeover = awaitLeadership(second);
         print("leader paused: led after %d ms of a lease of %d", takeover.toMillis(), LEASE.toMillis());
         second.api().decided("/create_database", Map.of("database_name", "meanwhile"));
         JsonNode led = info(second);
@@ -87,7 +95,7 @@ class CoordinatorsE2E {
         awaitRole(first, "standby");
         // As any other request it is sent on to the one that leads.
         assertThat(late.join().status()).as("%s", late.join()).isIn(200, 503);
-        assertThat(leads(second)).isTrue();
+        assertThat(isLeader(second)).isTrue();
         assertThat(leaseEpoch(second)).isEqualTo(before + 1);
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(info(first).at("/databases")).contains(Api.JSON.getNodeFactory().stringNode("meanwhile")));
         for (int group = 0; group < 3; group++) {
@@ -106,7 +114,7 @@ class CoordinatorsE2E {
         try (traffic) {
             await().atMost(PATIENCE).until(() -> traffic.requests() > 20);
             second.kill();
-            takeover = awaitLeading(first);
+            takeover = awaitLeadership(first);
         }
         print("leader killed: led after %d ms of a lease of %d; %d data requests, none failed, the longest %d ms",
                 takeover.toMillis(), LEASE.toMillis(), traffic.requests(), traffic.longest().toMillis());
@@ -126,14 +134,14 @@ class CoordinatorsE2E {
     @Test
     @Order(5)
     void whenTheLeaderIsStoppedAStandbyLeadsAtOnce() throws IOException {
-        first = cluster.start("c1-again", "c1");
-        awaitLeading(first);
-        second = cluster.start("c2-again", "c2");
+        first = startCoordinator("c1-again", "c1");
+        awaitLeadership(first);
+        second = startCoordinator("c2-again", "c2");
         awaitRole(second, "standby");
         await().atMost(PATIENCE).until(() -> !status(second).has("warning")); // the killed one of its name may live, for a lease
         long before = leaseEpoch(second);
         CompletableFuture<Integer> stopped = CompletableFuture.supplyAsync(first::stop);
-        Duration takeover = awaitLeading(second);
+        Duration takeover = awaitLeadership(second);
         print("leader stopped: led after %d ms", takeover.toMillis());
         assertThat(takeover).isLessThan(LEASE);
         assertThat(leaseEpoch(second)).isEqualTo(before + 1);
@@ -145,28 +153,28 @@ class CoordinatorsE2E {
     @Test
     @Order(6)
     void aSecondProcessOfOneIdNeverLeads() throws IOException {
-        first = cluster.start("c1-once-more", "c1");
+        first = startCoordinator("c1-once-more", "c1");
         awaitRole(first, "standby");
-        Node twin = cluster.start("c1-twin", "c1");
+        Node twin = startCoordinator("c1-twin", "c1");
         awaitRole(twin, "standby");
         await().atMost(PATIENCE).untilAsserted(
                 () -> assertThat(status(twin).path("warning").asString()).contains("another process with coordinator id c1", first.uri(), "--coordinator-id"));
         assertThat(twin.output()).contains("another process with this --coordinator-id is running");
         second.kill();
-        awaitLeading(first);
-        assertThat(leads(twin)).isFalse();
+        awaitLeadership(first);
+        assertThat(isLeader(twin)).isFalse();
         await().atMost(PATIENCE).until(() -> status(twin).at("/leader/leader_uri").asString().equals(first.uri())); // each hears of it by itself
         twin.api().decided("/create_database", Map.of("database_name", "by_the_twin"));
         // It was dead, and not only silent: now there is one process of that id.
         first.kill();
-        awaitLeading(twin);
+        awaitLeadership(twin);
         assertThat(status(twin).has("warning")).isFalse();
         long before = leaseEpoch(twin);
         twin.kill();
         twin.start().awaitReady();
         // Its cache says that the one before is dead, so it has led since before it answered.
-        print("the only coordinator killed and started again: it leads, %b, when it is ready", leads(twin));
-        awaitLeading(twin);
+        print("the only coordinator killed and started again: it leads, %b, when it is ready", isLeader(twin));
+        awaitLeadership(twin);
         assertThat(leaseEpoch(twin)).isEqualTo(before + 1);
         assertThat(status(twin).has("warning")).isFalse();
     }
@@ -180,7 +188,7 @@ class CoordinatorsE2E {
     }
 
     private static JsonNode info(Node coordinator) throws IOException {
-        return coordinator.api().get("/cluster_info?tables=false").orFail("cluster_info").params();
+        return coordinator.api().clusterInfo();
     }
 
     private static void print(String text, Object... figures) {

@@ -3,6 +3,8 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -36,27 +38,22 @@ class ManyCollectionsE2E {
     private static final int CLIENTS = 8;
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-    private final List<Node> shards = new ArrayList<>();
+    private Cluster cluster;
     private Node first;
     private Node second;
 
     @BeforeEach
     void start() throws IOException {
-        Path folder = Repository.freshFolder("many-collections");
-        List<Integer> ports = FreePorts.find(4);
-        for (int i = 0; i < 2; i++) shards.add(Node.shard("sg" + i, ports.get(i), folder).in(Map.of()));
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", shards.stream().map(shard -> Map.of("name", shard.name(), "primary", shard.uri())).toList(),
-                "metadata_owners", List.of(shards.getFirst().uri()))));
-        first = Node.coordinator("first", ports.get(2), folder).in(Map.of());
-        second = Node.coordinator("second", ports.get(3), folder).in(Map.of());
-        for (Node node : List.of(shards.get(0), shards.get(1), first)) node.start();
+        cluster = Cluster.builder("many-collections").singleNodeGroups(2).metadataOwners("sg0").coordinators("first", "second").build();
+        first = cluster.node("first");
+        second = cluster.node("second");
+        for (Node node : List.of(cluster.primary(0), cluster.primary(1), first)) node.start();
         first.awaitReady();
     }
 
     @AfterEach
     void end() {
-        Stream.concat(Stream.of(first, second), shards.stream()).forEach(Node::close);
+        cluster.close();
     }
 
     @Test

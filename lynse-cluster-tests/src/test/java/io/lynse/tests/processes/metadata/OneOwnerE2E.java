@@ -3,6 +3,8 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
@@ -33,23 +35,16 @@ class OneOwnerE2E {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Map<String, Object> ROWS = Map.of("database_name", "kept", "collection_name", "rows");
 
-    private final List<Node> shards = new ArrayList<>();
-    private Path folder;
+    private Cluster cluster;
     private Node owner;
     private Node coordinator;
 
     @BeforeEach
     void start() throws IOException {
-        folder = Repository.freshFolder("one-owner");
-        List<Integer> ports = FreePorts.find(4);
-        owner = Node.shard("owner", ports.get(0), folder);
-        for (int i = 0; i < 2; i++) shards.add(Node.shard("sg" + i, ports.get(1 + i), folder));
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", shards.stream().map(shard -> Map.of("name", shard.name(), "primary", shard.uri())).toList(),
-                "metadata_owners", List.of(owner.uri()))));
-        coordinator = Node.coordinator(ports.get(3), folder);
-        for (Node node : nodes()) node.start();
-        nodes().forEach(Node::awaitReady);
+        cluster = Cluster.builder("one-owner").singleNodeGroups(2).metadataOwners("owner").build();
+        owner = cluster.node("owner");
+        coordinator = cluster.coordinator();
+        cluster.start().awaitReady();
         awaitCreated("kept");
         coordinator.api().call("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
         upsert("before");
@@ -57,11 +52,7 @@ class OneOwnerE2E {
 
     @AfterEach
     void end() {
-        nodes().forEach(Node::close);
-    }
-
-    private List<Node> nodes() {
-        return Stream.concat(Stream.of(owner), Stream.concat(shards.stream(), Stream.of(coordinator))).toList();
+        cluster.close();
     }
 
     @Test
@@ -96,15 +87,15 @@ class OneOwnerE2E {
 
     @Test
     void oneOwnerBecomesThreeAndOneAgain() throws IOException {
-        change(owner.uri(), shards.get(0).uri(), shards.get(1).uri());
+        change(owner.uri(), cluster.primary(0).uri(), cluster.primary(1).uri());
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(metadata().path("healthy_owners").asInt()).isEqualTo(3));
         assertThat(metadata().path("mode").asString()).isEqualTo("replicated");
         assertThat(metadata().path("warnings").toString()).contains("changes nothing");
-        assertThat(coordinator.api().post("/cluster/change-owners", Map.of("owners", List.of(owner.uri(), shards.get(0).uri()))).status()).isEqualTo(400);
+        assertThat(coordinator.api().post("/cluster/change-owners", Map.of("owners", List.of(owner.uri(), cluster.primary(0).uri()))).status()).isEqualTo(400);
         owner.kill();
         awaitCreated("without_the_first");
         owner.start().awaitReady();
-        change(shards.get(1).uri());
+        change(cluster.primary(1).uri());
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(metadata().path("mode").asString()).isEqualTo("single"));
         owner.kill();
         awaitCreated("with_the_last_alone");
@@ -118,7 +109,7 @@ class OneOwnerE2E {
     }
 
     private JsonNode metadata() throws IOException {
-        return coordinator.api().get("/coordinator_status").orFail("/coordinator_status").params().path("metadata");
+        return coordinator.api().coordinatorStatus().path("metadata");
     }
 
     private void upsert(String id) {
@@ -140,7 +131,7 @@ class OneOwnerE2E {
 
     private Ended recover(String... more) throws IOException {
         List<String> arguments = Stream.concat(Stream.of("metadata", "recover", "--from-cache", "--cluster-config", "./cluster.json", "--cluster-state", "./cluster_state.cache.json"), Stream.of(more)).toList();
-        try (LynseProcess process = LynseProcess.start("recover", folder, Map.of(), arguments)) {
+        try (LynseProcess process = LynseProcess.start("recover", cluster.folder(), Map.of(), arguments)) {
             int code = process.awaitExit();
             return new Ended(code, process.output());
         }

@@ -3,6 +3,8 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -52,35 +54,22 @@ class OwnersLostE2E {
     private static final Map<String, Object> ROWS = Map.of("database_name", "kept", "collection_name", "rows");
 
     private final List<Node> owners = new ArrayList<>();
-    private Node data;
+    private Cluster cluster;
     private Node coordinator;
 
     @BeforeAll
     void start() throws IOException {
-        Path folder = Repository.freshFolder("owners-lost");
-        List<Integer> ports = FreePorts.find(5);
-        for (int i = 0; i < 3; i++) owners.add(Node.shard("owner" + i, ports.get(i), folder));
-        data = Node.shard("sg0", ports.get(3), folder);
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", List.of(Map.of("name", "sg0", "primary", data.uri())),
-                "metadata_owners", owners.stream().map(Node::uri).toList())));
-        coordinator = Node.coordinator(ports.get(4), folder);
-        for (Node node : nodes()) node.start();
-        nodes().forEach(Node::awaitReady);
+        cluster = Cluster.builder("owners-lost").singleNodeGroups(1).metadataOwners("owner0", "owner1", "owner2").build();
+        for (int i = 0; i < 3; i++) owners.add(cluster.node("owner" + i));
+        coordinator = cluster.coordinator();
+        cluster.start().awaitReady();
         await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api().post("/create_database", Map.of("database_name", "kept")).status() == 200);
         coordinator.api().decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
     }
 
     @AfterAll
     void end() {
-        nodes().forEach(Node::close);
-    }
-
-    private List<Node> nodes() {
-        var all = new ArrayList<>(owners);
-        all.add(data);
-        all.add(coordinator);
-        return all;
+        cluster.close();
     }
 
     @Test
@@ -185,7 +174,7 @@ class OwnersLostE2E {
     }
 
     private JsonNode status() throws IOException {
-        return coordinator.api().get("/coordinator_status").orFail("/coordinator_status").params().path("metadata");
+        return coordinator.api().coordinatorStatus().path("metadata");
     }
 
     private static boolean isOwner(Node node) {

@@ -3,6 +3,8 @@ package io.lynse.tests.processes.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -41,21 +43,21 @@ class MonitoringE2E {
     private static final String SHARD_KEY = "key-of-shards";
     private static final String CLIENT_KEY = "key-of-clients";
 
+    private Cluster cluster;
     private Path folder;
     private List<Node> shards;
     private Node coordinator;
 
     @BeforeAll
     void startACluster() throws IOException {
-        folder = Repository.freshFolder("monitoring");
-        List<Integer> ports = FreePorts.find(3);
-        shards = List.of(
-                Node.shard("primary", ports.get(0), folder, "--api-key", SHARD_KEY), Node.shard("replica", ports.get(1), folder, "--api-key", SHARD_KEY));
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("shard_groups", List.of(
-                Map.of("name", "sg0", "primary", shards.get(0).uri(), "replicas", List.of(shards.get(1).uri()))))));
-        coordinator = Node.coordinator(ports.get(2), folder, "--shard-api-key", SHARD_KEY, "--api-key", CLIENT_KEY);
-        for (Node node : nodes()) node.start();
-        nodes().forEach(Node::awaitReady);
+        cluster = Cluster.builder("monitoring").group("primary", "replica")
+                .shardFlags("--api-key", SHARD_KEY)
+                .coordinatorFlags("--shard-api-key", SHARD_KEY, "--api-key", CLIENT_KEY)
+                .build();
+        folder = cluster.folder();
+        shards = cluster.shards();
+        coordinator = cluster.coordinator();
+        cluster.start().awaitReady();
         Api client = coordinator.api().withKey(CLIENT_KEY);
         Map<String, Object> rows = Map.of("database_name", "watched", "collection_name", "rows");
         await().atMost(PATIENCE).ignoreExceptions().until(() -> client.post("/create_database", Map.of("database_name", "watched")).status() == 200);
@@ -66,7 +68,7 @@ class MonitoringE2E {
 
     @AfterAll
     void stop() {
-        nodes().forEach(Node::close);
+        cluster.close();
     }
 
     @Test
@@ -74,7 +76,7 @@ class MonitoringE2E {
         Set<String> asked = new TreeSet<>();
         for (Path file : monitoringFiles()) asked.addAll(metrics(Files.readString(file)));
         var said = new TreeSet<String>();
-        for (Node node : nodes()) said.addAll(metrics(withKey(node).get("/metrics").orFail("/metrics").text()));
+        for (Node node : cluster.nodes()) said.addAll(metrics(withKey(node).get("/metrics").orFail("/metrics").text()));
         assertThat(asked).hasSizeGreaterThan(30).isSubsetOf(said);
     }
 
@@ -149,10 +151,6 @@ class MonitoringE2E {
 
     private Api withKey(Node node) {
         return node.api().withKey(node == coordinator ? CLIENT_KEY : SHARD_KEY);
-    }
-
-    private List<Node> nodes() {
-        return Stream.concat(shards.stream(), Stream.of(coordinator)).toList();
     }
 
     private int run(String... command) throws IOException {

@@ -3,10 +3,12 @@ package io.lynse.tests.processes.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.CoordinatorStatus;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.ReplicatedGroup;
-import io.lynse.tests.processes.metadata.Coordinators;
 
 import io.lynse.testkit.http.RequestBodies;
 
@@ -39,50 +41,34 @@ final class WatchedCluster implements AutoCloseable {
     private static final int LARGE_WRITES = 4; // so that a copy of half of it takes six seconds at least
     private static final int AT_ONCE = 8;
 
-    private final Path folder;
-    private final List<Node> pair;
-    private final List<Node> coordinators;
+    private final Cluster cluster;
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
-    private Node loner;
 
     WatchedCluster(Path folder) throws IOException {
-        this.folder = folder;
-        List<Integer> ports = FreePorts.find(5);
-        var slowCopies = Map.of("LYNSE_CATCH_UP_MB_PER_SEC", "1");
-        pair = List.of(Node.shard("a", ports.get(0), folder).in(slowCopies), Node.shard("b", ports.get(1), folder).in(slowCopies));
-        loner = Node.shard("c", ports.get(2), folder);
-        var littleMemory = Map.of("LYNSE_HTTP_REQUEST_MEMORY", "4MB");
-        coordinators = List.of(Node.coordinator("first", ports.get(3), folder).in(littleMemory), Node.coordinator("second", ports.get(4), folder).in(littleMemory));
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", List.of(
-                        Map.of("name", "sg0", "primary", pair.get(0).uri(), "replicas", List.of(pair.get(1).uri())), Map.of("name", "sg1", "primary", loner.uri())),
-                "metadata_owners", shards().map(Node::uri).toList())));
+        cluster = Cluster.builder(folder).group("a", "b").group("c").metadataOwners("a", "b", "c").coordinators("first", "second")
+                .customize(List.of("a", "b"), node -> node.in(Map.of("LYNSE_CATCH_UP_MB_PER_SEC", "1")))
+                .customize(List.of("first", "second"), node -> node.in(Map.of("LYNSE_HTTP_REQUEST_MEMORY", "4MB")))
+                .build();
     }
 
     WatchedCluster start() throws IOException {
-        List<Node> all = Stream.concat(shards(), coordinators.stream()).toList();
-        for (Node node : all) node.start();
-        all.forEach(Node::awaitReady);
+        cluster.start().awaitReady();
         await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "watched")).status() == 200
                 && api().post("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", DIM))).status() == 200);
         for (int i = 0; i < LARGE_WRITES; i++) await().atMost(PATIENCE).until(() -> writeMuch() == 200);
         return this;
     }
 
-    private Stream<Node> shards() {
-        return Stream.concat(pair.stream(), Stream.of(loner));
-    }
-
     /** What Prometheus is told: whom to ask, and which rules. */
     Path scrapedWith(QuickRules rules) throws IOException {
-        Files.writeString(folder.resolve("rules.yaml"), rules.text());
-        return Files.writeString(folder.resolve("prometheus.yml"), """
+        Files.writeString(cluster.folder().resolve("rules.yaml"), rules.text());
+        return Files.writeString(cluster.folder().resolve("prometheus.yml"), """
                 global: {scrape_interval: 1s, evaluation_interval: 1s}
                 rule_files: [rules.yaml]
                 scrape_configs:
                   - {job_name: lynse-shard, static_configs: [{targets: [%s]}]}
                   - {job_name: lynse-coordinator, static_configs: [{targets: [%s]}]}
-                """.formatted(targets(shards()), targets(coordinators.stream())));
+                """.formatted(targets(cluster.shards().stream()), targets(cluster.coordinators().stream())));
     }
 
     private static String targets(Stream<Node> nodes) {
@@ -90,39 +76,41 @@ final class WatchedCluster implements AutoCloseable {
     }
 
     Api api() {
-        return coordinators.getFirst().api();
+        return cluster.api();
     }
 
     /** The member that leads {@code sg0} now. */
     Node primary() throws IOException {
         String uri = group().path("primary").asString();
-        return pair.stream().filter(node -> node.uri().equals(uri)).findFirst().orElseThrow();
+        return cluster.members(0).stream().filter(node -> node.uri().equals(uri)).findFirst().orElseThrow();
     }
 
     Node replica() throws IOException {
+        List<Node> pair = cluster.members(0);
         return primary() == pair.getFirst() ? pair.getLast() : pair.getFirst();
     }
 
     /** The only member of {@code sg1}. */
     Node loner() {
-        return loner;
+        return cluster.node("c");
     }
 
     /** The coordinator that leads. For a moment none does, when that one stood still. */
     Node leader() {
-        return await().atMost(PATIENCE).until(() -> coordinators.stream().filter(Coordinators::leads).findFirst(), Optional::isPresent).orElseThrow();
+        return await().atMost(PATIENCE).until(() -> cluster.coordinators().stream().filter(CoordinatorStatus::isLeader).findFirst(), Optional::isPresent).orElseThrow();
     }
 
     Node standby() {
+        List<Node> coordinators = cluster.coordinators();
         return leader() == coordinators.getFirst() ? coordinators.getLast() : coordinators.getFirst();
     }
 
     boolean isWell() throws IOException {
-        return api().get("/cluster_info?tables=false").orFail("info").params().path("degraded_reasons").isEmpty();
+        return api().clusterInfo().path("degraded_reasons").isEmpty();
     }
 
     private JsonNode group() throws IOException {
-        return api().get("/cluster_info?tables=false").orFail("info").params().at("/shard_groups/0");
+        return api().clusterInfo().at("/shard_groups/0");
     }
 
     void rebuild(Node replica) {
@@ -149,20 +137,20 @@ final class WatchedCluster implements AutoCloseable {
     /** Starts {@link #loner} again without the settings of {@link #restartLoner}. */
     void healLoner(ReplicatedGroup.Steps whileStopped) throws IOException {
         restartLoner(whileStopped, Map.of());
-        loner.awaitReady();
+        loner().awaitReady();
     }
 
     /** Stops {@link #loner} and starts it again with other settings. It may be unable to serve. */
     void restartLoner(ReplicatedGroup.Steps whileStopped, Map<String, String> settings) throws IOException {
-        if (loner.isAlive()) loner.stop();
+        if (loner().isAlive()) loner().stop();
         whileStopped.run();
-        loner = loner.in(settings).start();
+        cluster.reconfigure(loner().name(), settings).start();
     }
 
     /** Alters one byte of a file in the data directory of {@link #loner}; once more, and it is as before. */
     void flip(String name) throws IOException {
         Path file;
-        try (Stream<Path> files = Files.walk(loner.dataFolder())) {
+        try (Stream<Path> files = Files.walk(loner().dataFolder())) {
             file = files.filter(each -> each.getFileName().toString().startsWith(name)).min(Path::compareTo).orElseThrow();
         }
         byte[] bytes = Files.readAllBytes(file);
@@ -174,7 +162,6 @@ final class WatchedCluster implements AutoCloseable {
     @Override
     public void close() {
         clients.shutdownNow();
-        coordinators.forEach(Node::close);
-        shards().forEach(Node::close);
+        cluster.close();
     }
 }

@@ -98,7 +98,7 @@ class AllMembersLostE2E {
             assertThat(refused.status()).as("%s", refused).isEqualTo(503);
             assertThat(refused.error()).contains("sg0", "waits for " + node.uri());
         });
-        String troubles = group.api().get("/cluster_info?tables=false").orFail("/cluster_info").params().path("degraded_reasons").toString();
+        String troubles = group.api().clusterInfo().path("degraded_reasons").toString();
         Troubleshooting.assertTold("A shard group has no primary", troubles);
     }
 

@@ -61,9 +61,9 @@ class DamagedLastCopyE2E {
     void leadsForWhomAcceptsItAndGivesWayToAWholeOne() throws IOException {
         group.done("rebuild", Map.of("group", "sg0", "uri", replica.uri()));
         String labels = "{group=\"sg0\",node=\"" + replica.uri() + "\"}";
-        double done = await().atMost(PATIENCE).until(() -> group.figure("lynse_replication_files_bytes_done" + labels), bytes -> bytes > 0);
-        assertThat(group.figure("lynse_replication_files_bytes" + labels)).as("all that is to be copied").isGreaterThan(done);
-        JsonNode progress = group.api().get("/cluster_info?tables=false").orFail("cluster_info").params().at("/shard_groups/0/nodes/1/catch_up");
+        double done = await().atMost(PATIENCE).until(() -> group.api().metric("lynse_replication_files_bytes_done" + labels), bytes -> bytes > 0);
+        assertThat(group.api().metric("lynse_replication_files_bytes" + labels)).as("all that is to be copied").isGreaterThan(done);
+        JsonNode progress = group.api().clusterInfo().at("/shard_groups/0/nodes/1/catch_up");
         assertThat(progress.path("phase").asString()).isEqualTo("fetching");
         assertThat(progress.path("bytes_done").asLong()).isBetween((long) done, progress.path("bytes_total").asLong());
         primary.kill();

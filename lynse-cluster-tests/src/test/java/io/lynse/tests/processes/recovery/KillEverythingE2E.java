@@ -65,7 +65,9 @@ class KillEverythingE2E {
 
     @BeforeAll
     void start() throws IOException {
-        cluster = Cluster.of("kill-everything", 2, List.of(), List.of("--max-top-k", "0", "--request-timeout-secs", REQUEST_SECONDS)).start().awaitServing();
+        cluster = Cluster.builder("kill-everything").singleNodeGroups(2)
+                .coordinatorFlags("--max-top-k", "0", "--request-timeout-secs", REQUEST_SECONDS)
+                .build().start().awaitServing();
         cluster.api().decided("/create_database", Map.of("database_name", DATABASE));
         cluster.api().decided("/required_collection", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "dim", Version.DIMENSION));
     }

@@ -155,7 +155,7 @@ class KilledCatchUpE2E {
     }
 
     private JsonNode catchUp() throws IOException {
-        return group.api().get("/cluster_info?tables=false").orFail("cluster_info").params().at("/shard_groups/0/nodes").valueStream()
+        return group.api().clusterInfo().at("/shard_groups/0/nodes").valueStream()
                 .filter(node -> node.path("uri").asString().equals(replica().uri())).findFirst().orElseThrow().path("catch_up");
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.Certificate;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
@@ -41,9 +43,8 @@ class CertificatesE2E {
 
     private Certificate own;
     private Certificate foreign;
+    private Cluster cluster;
     private Node primary;
-    private Node replica;
-    private Node coordinator;
     private Api api;
 
     @BeforeAll
@@ -51,22 +52,18 @@ class CertificatesE2E {
         Path folder = Repository.freshFolder("certificates");
         own = Certificate.make(folder, "own");
         foreign = Certificate.make(folder, "foreign");
-        List<Integer> ports = FreePorts.find(3);
-        primary = Node.shard("primary", ports.get(0), folder).in(own.environment(own)).start();
-        replica = Node.shard("replica", ports.get(1), folder).in(own.environment(own)).start();
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", List.of(Map.of("name", "sg0", "primary", secure(primary), "replicas", List.of(secure(replica)))),
-                "metadata_owners", List.of(secure(replica)))));
-        coordinator = Node.coordinator(ports.get(2), folder, "--health-failures", "8").in(own.environment(own)).start();
-        api = new Api(secure(coordinator), "").trusting(Tls.of(new TlsSettings(null, null, own.certificate())).context());
+        cluster = Cluster.builder(folder).group("primary", "replica").metadataOwners("replica").https().environment(own.environment(own))
+                .coordinatorFlags("--health-failures", "8")
+                .build();
+        primary = cluster.node("primary");
+        cluster.start();
+        api = new Api(secure(cluster.coordinator()), "").trusting(Tls.of(new TlsSettings(null, null, own.certificate())).context());
         await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.get("/readyz").status() == 200);
     }
 
     @AfterAll
     void stop() {
-        coordinator.close();
-        primary.close();
-        replica.close();
+        cluster.close();
     }
 
     @Test
@@ -86,7 +83,7 @@ class CertificatesE2E {
         awaitActiveReplica();
         assertThat(group().get("primary").stringValue()).isEqualTo(secure(primary));
 
-        ApiResponse plain = coordinator.api().get("/readyz");
+        ApiResponse plain = cluster.api().get("/readyz");
         assertThat(plain.status()).as("%s", plain).isEqualTo(400);
     }
 
@@ -94,13 +91,13 @@ class CertificatesE2E {
     @Test
     @Order(3)
     void aPrimaryWhoseCertificateIsNotBelievedIsNamedAndNotReplaced() throws IOException {
-        coordinator.pause();
+        cluster.coordinator().pause();
         primary.kill();
         Node changed = primary.in(foreign.environment(own)).start();
         try (changed) {
             Api direct = new Api(secure(changed), "").trusting(Tls.of(new TlsSettings(null, null, foreign.certificate())).context());
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> direct.get("/readyz").status() == 200);
-            coordinator.resume();
+            cluster.coordinator().resume();
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> node().path("state").asString().equals("wrong_certificate"));
             Troubleshooting.assertTold("A node's certificate is not believed", node().get("reason").stringValue());
             // Twice as long as a silent one would be given.

@@ -3,6 +3,8 @@ package io.lynse.tests.processes.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -53,14 +55,13 @@ class KeyRotationE2E {
 
     private static final List<Keys> ROUNDS = List.of(new Keys("old", "new"), new Keys("new", "old"), new Keys("new", ""));
 
-    private final List<Node> shards = new ArrayList<>();
-    private final List<Node> coordinators = new ArrayList<>();
+    @SuppressWarnings("NullAway.Init") // The test starts the cluster.
+    private Cluster cluster;
     private volatile Api client = Api.at(1);
 
     @AfterEach
     void stop() {
-        coordinators.forEach(Node::close);
-        shards.forEach(Node::close);
+        if (cluster != null) cluster.close();
     }
 
     @Test
@@ -74,17 +75,17 @@ class KeyRotationE2E {
         var traffic = new Traffic(() -> client, rows);
         try (traffic) {
             for (Keys round : ROUNDS) {
-                for (int i = 0; i < shards.size(); i++) {
-                    restart(shards, i, round.ofShard());
+                for (Node shard : cluster.shards()) {
+                    restart(shard, round.ofShard());
                     awaitWhole();
                 }
-                for (int i = 0; i < coordinators.size(); i++) {
+                for (int i = 0; i < cluster.coordinators().size(); i++) {
                     // As a load balancer does: nothing new goes to one that is stopped.
-                    use(coordinators.get(1 - i), client.apiKey(), traffic);
-                    restart(coordinators, i, round.ofCoordinator());
+                    use(cluster.coordinators().get(1 - i), client.apiKey(), traffic);
+                    restart(cluster.coordinators().get(i), round.ofCoordinator());
                 }
                 // Clients change theirs when every coordinator takes the new one.
-                use(coordinators.get(1), "client-new", traffic);
+                use(cluster.coordinators().get(1), "client-new", traffic);
                 awaitWhole();
                 refusesEverywhere("wrong");
             }
@@ -92,26 +93,22 @@ class KeyRotationE2E {
 
         refusesEverywhere("old");
         assertThat(client.post("/collection_shape", rows).orFail("shape").params().at("/shape/0").asInt()).isEqualTo(traffic.requests() / 2);
-        Stream.concat(shards.stream(), coordinators.stream()).forEach(node -> assertThat(node.output()).doesNotContain("-old", "-new"));
+        cluster.nodes().forEach(node -> assertThat(node.output()).doesNotContain("-old", "-new"));
         System.out.printf("keys changed under %d requests, none failed, the longest waited %s%n", traffic.requests(), traffic.longest());
     }
 
     private void start(Keys keys) throws IOException {
-        Path folder = Repository.freshFolder("key-rotation");
-        List<Integer> ports = FreePorts.find(5);
-        for (int i = 0; i < 3; i++) shards.add(Node.shard("m" + i, ports.get(i), folder).in(keys.ofShard()).start());
-        List<String> members = shards.stream().map(Node::uri).toList();
-        Files.writeString(folder.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of(
-                "shard_groups", List.of(Map.of("name", "sg0", "primary", members.getFirst(), "replicas", members.subList(1, 3))),
-                "metadata_owners", members)));
-        for (int i = 0; i < 2; i++) coordinators.add(Node.coordinator("c" + i, ports.get(3 + i), folder).in(keys.ofCoordinator()).start());
-        coordinators.forEach(Node::awaitReady);
-        client = coordinators.getFirst().api().withKey("client-old");
+        cluster = Cluster.builder("key-rotation").group("m0", "m1", "m2").metadataOwners("m0", "m1", "m2").coordinators("c0", "c1")
+                .environment(keys.ofShard())
+                .customize(List.of("c0", "c1"), node -> node.in(keys.ofCoordinator()))
+                .build();
+        cluster.start().coordinators().forEach(Node::awaitReady);
+        client = cluster.api().withKey("client-old");
     }
 
-    private static void restart(List<Node> nodes, int place, Map<String, String> environment) throws IOException {
-        nodes.get(place).stop();
-        nodes.set(place, nodes.get(place).in(environment).start().awaitReady());
+    private void restart(Node node, Map<String, String> environment) throws IOException {
+        node.stop();
+        cluster.reconfigure(node.name(), environment).start().awaitReady();
     }
 
     /** Until the requests that were under way have ended. */
@@ -124,14 +121,14 @@ class KeyRotationE2E {
     /** Every member is active, and the owners of the metadata are there. */
     private void awaitWhole() {
         await("a whole cluster").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            JsonNode info = client.get("/cluster_info?tables=false").orFail("cluster_info").params();
+            JsonNode info = client.clusterInfo();
             return info.path("degraded_reasons").isEmpty()
                     && info.at("/shard_groups/0/replicas").valueStream().filter(replica -> replica.path("state").asString().equals("active")).count() == 2;
         });
     }
 
     private void refusesEverywhere(String key) throws IOException {
-        for (Node node : Stream.concat(shards.stream(), coordinators.stream()).toList()) {
+        for (Node node : cluster.nodes()) {
             for (String kind : List.of("shard-", "client-")) assertThat(node.api().withKey(kind + key).get("/list_databases").status()).as(node.name()).isEqualTo(401);
         }
     }

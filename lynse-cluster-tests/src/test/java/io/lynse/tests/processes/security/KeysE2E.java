@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.process.Cluster;
+
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -52,12 +54,10 @@ class KeysE2E {
 
     @BeforeAll
     void startShard() throws IOException {
-        folder = Repository.freshFolder("keys");
-        List<Integer> ports = FreePorts.find(2);
-        coordinatorPort = ports.get(1);
-        shard = Node.shard("shard", ports.get(0), folder, "--api-key", SHARD_KEY).start().awaitReady();
-        Files.writeString(folder.resolve("cluster.json"),
-                Api.JSON.writeValueAsString(Map.of("shard_groups", List.of(Map.of("name", "sg0", "primary", shard.uri())))));
+        Cluster cluster = Cluster.builder("keys").group("shard").shardFlags("--api-key", SHARD_KEY).coordinators().build();
+        folder = cluster.folder();
+        coordinatorPort = FreePorts.find(1).getFirst();
+        shard = cluster.node("shard").start().awaitReady();
     }
 
     @AfterAll

@@ -108,7 +108,7 @@ class ProductionLayoutE2E {
     @Test
     void oneCoordinatorInfersTheFirstPrimaryAsOwner() throws IOException {
         Api coordinator = startCoordinator("127.0.0.101", COORDINATOR);
-        JsonNode metadata = coordinator.get("/coordinator_status").orFail("status").params().get("metadata");
+        JsonNode metadata = coordinator.coordinatorStatus().get("metadata");
         assertThat(metadata.at("/mode").asString()).isEqualTo("single");
         assertThat(metadata.at("/owners").toString()).isEqualTo("[\"http://127.0.0.11:7638\"]");
         writeAndRead(coordinator, coordinator);
@@ -160,7 +160,7 @@ class ProductionLayoutE2E {
     }
 
     private static JsonNode status(Api coordinator) throws IOException {
-        return coordinator.get("/coordinator_status").orFail("/coordinator_status").params();
+        return coordinator.coordinatorStatus();
     }
 
     private Api startCoordinator(String machine, String command) throws IOException {
