@@ -8,7 +8,6 @@ import static io.lynse.engine.HnswFixture.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.disk.WatchedFiles;
 import io.lynse.engine.index.Distances;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -19,6 +18,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.testkit.disk.WatchedFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.lynse.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;

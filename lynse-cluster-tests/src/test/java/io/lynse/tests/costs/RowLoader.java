@@ -2,8 +2,8 @@ package io.lynse.tests.costs;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.BinaryBody;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,11 +2,9 @@ package io.lynse.tests.costs;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.ClusterBuilder;
-
-import io.lynse.testkit.http.Api;
-import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
@@ -18,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Shard groups of one size and a coordinator, each process with the JVM's options of a server. */

@@ -2,11 +2,11 @@ package io.lynse.tests.faults;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.ledger.Ledger;
-import io.lynse.tests.ledger.Problem;
 import io.lynse.tests.ledger.ObservedRow;
+import io.lynse.tests.ledger.Problem;
 import io.lynse.tests.ledger.Version;
 import io.lynse.tests.processes.Ingest;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.CollectionName;
 import io.lynse.testkit.http.Api;
-import io.lynse.tests.processes.GroupRows;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.processes.GroupRows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,21 +4,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.ClusterBuilder;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-
-import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Node;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 

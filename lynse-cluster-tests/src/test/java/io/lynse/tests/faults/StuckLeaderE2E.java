@@ -3,13 +3,11 @@ package io.lynse.tests.faults;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

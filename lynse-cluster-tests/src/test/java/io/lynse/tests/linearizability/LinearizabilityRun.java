@@ -2,8 +2,8 @@ package io.lynse.tests.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.linearizability.Checker.Verdict;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.linearizability.Checker.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

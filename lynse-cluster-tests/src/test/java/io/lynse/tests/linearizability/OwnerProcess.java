@@ -3,7 +3,6 @@ package io.lynse.tests.linearizability;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.process.LynseProcess;
-
 import io.lynse.testkit.process.Repository;
 import java.io.File;
 import java.io.IOException;

@@ -3,19 +3,15 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.Server;
-
-import io.lynse.tests.inprocess.ShardNodes;
-
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
-import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.Durability;
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 
 /** One shard group, to which a second one is added; and that one is away while things change. */

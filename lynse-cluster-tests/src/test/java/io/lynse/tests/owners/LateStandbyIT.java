@@ -3,20 +3,16 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.Server;
-
-import io.lynse.tests.inprocess.ShardNodes;
-
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.context.ConfigurableApplicationContext;
 
 /** Two coordinators over two groups. A name is dropped and created anew through the leader, while the standby's image stays as it was. */
 class LateStandbyIT {

@@ -3,24 +3,20 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.Server;
-
-import io.lynse.tests.inprocess.ShardNodes;
-
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionName;
 import io.lynse.model.RowId;
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 
 /** Four groups of one node each, the first three of which keep the metadata: what a coordinator says and does while owners are away. */

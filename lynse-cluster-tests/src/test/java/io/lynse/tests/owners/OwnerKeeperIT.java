@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.ShardNodes;
-
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.metadata.MetadataRecovery;
@@ -25,6 +23,7 @@ import io.lynse.metadata.Durability;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

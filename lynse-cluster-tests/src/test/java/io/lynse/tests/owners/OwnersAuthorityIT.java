@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.ShardNodes;
-
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.metadata.MetadataRecovery;
@@ -26,6 +24,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.ShardGroupId;
 import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

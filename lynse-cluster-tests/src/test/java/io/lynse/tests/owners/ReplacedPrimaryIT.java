@@ -3,11 +3,6 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.Server;
-
-import io.lynse.tests.inprocess.ShardNodes;
-
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.PromotionCause;
@@ -17,7 +12,6 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.View;
-import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.ClusterImage;
@@ -30,6 +24,8 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
 import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +40,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
 /** A group with a replica whose primary cannot go on, and one group beside it that also keeps the metadata. */

@@ -3,17 +3,13 @@ package io.lynse.tests.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.Server;
-
-import io.lynse.tests.inprocess.ShardNodes;
-
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

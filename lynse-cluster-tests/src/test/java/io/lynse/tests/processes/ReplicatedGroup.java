@@ -2,25 +2,18 @@ package io.lynse.tests.processes;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-import java.util.stream.IntStream;
-
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /** The shard group {@code sg0} with replicas, a group of one node beside it that keeps the metadata, and a coordinator over both. */

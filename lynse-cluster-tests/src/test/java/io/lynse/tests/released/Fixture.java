@@ -3,9 +3,8 @@ package io.lynse.tests.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lynse.tests.inprocess.Server;
-
 import io.lynse.testkit.http.Api;
+import io.lynse.tests.inprocess.Server;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -2,10 +2,9 @@ package io.lynse.tests.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.inprocess.RealNode;
-
 import io.lynse.model.Lsn;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.RealNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -3,8 +3,6 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.RealNode;
-
 import com.google.protobuf.ByteString;
 import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.Durability;
@@ -15,6 +13,7 @@ import io.lynse.model.RowSelection;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.RealNode;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.EntryType;

@@ -3,8 +3,6 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.RealNode;
-
 import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ReplicaState;
@@ -16,8 +14,9 @@ import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUpProgress.Phase;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.log.RetentionLimits;
-import io.lynse.tests.processes.AlteredFile;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.RealNode;
+import io.lynse.tests.processes.AlteredFile;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.EntryType;
 import java.io.IOException;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.RealNode;
-
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ReplicaState;
@@ -13,6 +11,7 @@ import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.RealNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

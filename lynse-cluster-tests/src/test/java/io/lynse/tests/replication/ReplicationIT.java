@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.RealNode;
-
 import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -18,8 +16,9 @@ import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.storage.entry.Applied;
-import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.inprocess.RealNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,15 +3,9 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.tests.inprocess.Server;
-
-import io.lynse.tests.inprocess.RealNode;
-
-import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.shardclient.NodeAddress;
-import io.lynse.http.app.HttpApi;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.Durability;
@@ -20,8 +14,10 @@ import io.lynse.model.Lsn;
 import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.shard.grpc.OwnerCalls;
 import io.lynse.testkit.http.Api;
-import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.inprocess.RealNode;
+import io.lynse.tests.inprocess.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +28,6 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 
 /** What a coordinator tells operators of a real group whose members have different rows, or do not reach each other. */

@@ -3,8 +3,8 @@ package io.lynse.tests.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.linearizability.Link.Cut;
 import java.io.IOException;

@@ -3,8 +3,6 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.testkit.http.ApiResponse;
-
 import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -23,6 +21,7 @@ import io.lynse.model.field.FieldBlock;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.storage.entry.Applied;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;

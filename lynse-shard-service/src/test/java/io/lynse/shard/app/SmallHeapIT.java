@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,7 +18,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,20 +2,17 @@ package io.lynse.testkit.process;
 
 import static org.awaitility.Awaitility.await;
 
-import java.util.LinkedHashMap;
-import java.util.Objects;
-
 import io.lynse.testkit.http.Api;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A cluster of real processes. Its {@code cluster.json}, data directories and logs are in one folder. Not thread-safe.

@@ -2,8 +2,6 @@ package io.lynse.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.testkit.process.FreePorts;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

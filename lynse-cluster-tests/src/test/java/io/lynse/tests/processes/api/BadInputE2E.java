@@ -2,13 +2,11 @@ package io.lynse.tests.processes.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.processes.StandingServers;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.BinaryBody;
+import io.lynse.tests.processes.StandingServers;
 import io.lynse.tests.processes.StandingServers.StandingCluster;
 import io.lynse.tests.processes.StandingServers.StandingNode;
 import java.io.IOException;

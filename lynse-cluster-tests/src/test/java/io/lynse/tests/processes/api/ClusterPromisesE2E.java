@@ -4,16 +4,14 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Node;
-import io.lynse.tests.processes.QuickLocalCluster;
-import io.lynse.tests.processes.StandingServers;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Node;
 import io.lynse.tests.BinaryBody;
 import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.processes.QuickLocalCluster;
+import io.lynse.tests.processes.StandingServers;
 import io.lynse.tests.processes.StandingServers.StandingCluster;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,15 +2,13 @@ package io.lynse.tests.processes.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

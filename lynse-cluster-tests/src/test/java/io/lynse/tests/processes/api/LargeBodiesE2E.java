@@ -3,12 +3,10 @@ package io.lynse.tests.processes.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.LynseProcess;
-
-import io.lynse.testkit.process.Cluster;
-import io.lynse.testkit.process.Node;
-
 import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.LynseProcess;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

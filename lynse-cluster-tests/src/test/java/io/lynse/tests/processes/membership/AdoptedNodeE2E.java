@@ -2,13 +2,11 @@ package io.lynse.tests.processes.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.StandingServers;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

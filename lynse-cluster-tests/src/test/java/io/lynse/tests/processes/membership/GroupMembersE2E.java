@@ -3,16 +3,14 @@ package io.lynse.tests.processes.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.tests.processes.ReplicatedGroup;
-import io.lynse.tests.processes.Traffic;
-
-import io.lynse.testkit.http.RequestBodies;
-
 import com.sun.net.httpserver.HttpServer;
 import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
 import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.processes.ReplicatedGroup;
+import io.lynse.tests.processes.Traffic;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

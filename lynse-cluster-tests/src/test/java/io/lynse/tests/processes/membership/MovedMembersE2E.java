@@ -3,13 +3,11 @@ package io.lynse.tests.processes.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.ReplicatedGroup;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -8,15 +8,12 @@ import static io.lynse.testkit.process.CoordinatorStatus.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
-
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.Traffic;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,19 +3,11 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.testkit.process.Repository;
-
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.Node;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +15,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -3,22 +3,14 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.http.Api;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

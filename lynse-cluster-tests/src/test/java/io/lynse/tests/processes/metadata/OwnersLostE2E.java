@@ -3,27 +3,20 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lynse.model.GrpcPort;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.wire.v1.DescribeOwnerRequest;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerReport;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.ReplicatedGroup;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

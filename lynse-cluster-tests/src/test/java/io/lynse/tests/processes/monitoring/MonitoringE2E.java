@@ -3,15 +3,11 @@ package io.lynse.tests.processes.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,8 @@ package io.lynse.tests.processes.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lynse.testkit.process.FreePorts;
-
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -3,16 +3,12 @@ package io.lynse.tests.processes.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.CoordinatorStatus;
-
-import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.ReplicatedGroup;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.Api;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,14 +3,12 @@ package io.lynse.tests.processes.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
+import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.processes.GroupRows;
 import io.lynse.tests.processes.ReplicatedGroup;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
-import io.lynse.tests.docs.Troubleshooting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,15 +3,14 @@ package io.lynse.tests.processes.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-import io.lynse.testkit.process.Node;
-import io.lynse.tests.processes.Ingest;
-
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.Node;
 import io.lynse.tests.ledger.Ledger;
 import io.lynse.tests.ledger.ObservedRow;
 import io.lynse.tests.ledger.Version;
+import io.lynse.tests.processes.Ingest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

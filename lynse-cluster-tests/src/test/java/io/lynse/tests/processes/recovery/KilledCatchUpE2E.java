@@ -3,19 +3,17 @@ package io.lynse.tests.processes.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Node;
-import io.lynse.tests.processes.GroupRows;
-import io.lynse.tests.processes.ReplicatedGroup;
-
-import io.lynse.testkit.http.RequestBodies;
-
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.Lsn;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Node;
 import io.lynse.tests.BinaryBody;
+import io.lynse.tests.processes.GroupRows;
+import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.recovery.WayBack.Stage;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,22 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.Certificate;
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Certificate;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.Node;
+import io.lynse.testkit.process.Repository;
 import io.lynse.tests.docs.Troubleshooting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,25 +3,16 @@ package io.lynse.tests.processes.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.testkit.process.Repository;
-import io.lynse.tests.processes.Traffic;
-
-import io.lynse.testkit.http.RequestBodies;
-
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.Node;
+import io.lynse.tests.processes.Traffic;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

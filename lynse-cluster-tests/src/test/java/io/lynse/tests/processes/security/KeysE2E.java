@@ -4,21 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.testkit.process.Cluster;
-
-import io.lynse.testkit.process.FreePorts;
-import io.lynse.testkit.process.Node;
-import io.lynse.testkit.process.Repository;
-
-import io.lynse.testkit.http.RequestBodies;
-
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.testkit.process.Node;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;

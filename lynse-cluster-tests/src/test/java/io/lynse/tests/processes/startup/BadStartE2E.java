@@ -7,9 +7,8 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-import io.lynse.tests.processes.StandingServers;
-
 import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.processes.StandingServers;
 import io.lynse.tests.processes.StandingServers.StandingNode;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,17 +3,14 @@ package io.lynse.tests.processes.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.processes.QuickLocalCluster;
 import io.lynse.tests.processes.StandingServers;
-
-import io.lynse.testkit.http.RequestBodies;
-
-import io.lynse.testkit.http.ApiResponse;
-import io.lynse.testkit.http.Api;
 import io.lynse.tests.processes.StandingServers.StandingCluster;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.Violation;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.Violation;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.tests.simulation.Violation;
-
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.CollectionId;
+import io.lynse.tests.simulation.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
