@@ -22,6 +22,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
+import io.lynse.model.RaftRole;
 import io.lynse.model.ShardGroupId;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.ShardNodes;
@@ -100,7 +101,7 @@ class OwnersAuthorityIT {
         clients.at(first.uri()).owner().join(group, owners, soon()); // alone it never leads
         nodes.stop(0);
         nodes.start(0);
-        await().atMost(LONG).until(() -> !clients.at(first.uri()).owner().describe(soon()).role().isEmpty());
+        await().atMost(LONG).until(() -> clients.at(first.uri()).owner().describe(soon()).role() != RaftRole.NONE);
         assertThat(clients.at(first.uri()).owner().describe(soon()).owners()).isEmpty();
         OwnerKeeperIT.created(coordinator("a", nodes), "db");
     }

@@ -81,7 +81,7 @@ final class RealGroup implements AutoCloseable {
         ShardGroupImage group = cluster.group(ID);
         return new GroupView(
                 cluster.clusterId(), ID, group.epoch(), cluster.metaEpoch(), group.version(), member(group.primary()),
-                group.replicas().stream().map(replica -> new GroupView.Replica(member(replica.member()), replica.state().text())).toList(), "",
+                group.replicas().stream().map(replica -> new GroupView.Replica(member(replica.member()), replica.state())).toList(), "",
                 List.of("http://in-memory:1"), cluster.durability());
     }
 

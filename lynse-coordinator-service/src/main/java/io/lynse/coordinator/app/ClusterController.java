@@ -5,6 +5,8 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseKeeper;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.owners.OwnerKeeper;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,10 +39,10 @@ final class ClusterController {
         return success(ClusterInfo.of(authority.image(), health, metadataTroubles(), tables));
     }
 
-    private List<String> metadataTroubles() {
+    private List<Problem> metadataTroubles() {
         var troubles = new ArrayList<>(MetadataPage.troubles(authority.ownersHealth(), owners.status()));
         // An image that may lag here is no proof that the owners know as little.
-        if (authority.ownersHealth().whyImageMayBeOld().isEmpty()) health.olderMetadata(authority.image()).ifPresent(troubles::add);
+        if (authority.ownersHealth().whyImageMayBeOld().isEmpty()) health.olderMetadata(authority.image()).ifPresent(message -> troubles.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, message)));
         return troubles;
     }
 

@@ -9,6 +9,9 @@ import io.lynse.coordinator.shardclient.ComparedRows;
 import io.lynse.coordinator.shardclient.FilesTaken;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.Transport;
+import io.lynse.coordinator.status.NodeState;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
@@ -18,6 +21,7 @@ import io.lynse.metadata.ShardGroupImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +31,26 @@ final class ClusterInfo {
     private ClusterInfo() {}
 
     /** @param metadataTroubles what is wrong with the keepers of the metadata */
-    static Map<String, @Nullable Object> of(ClusterImage image, ClusterHealth health, List<String> metadataTroubles, boolean withTables) {
+    static Map<String, @Nullable Object> of(ClusterImage image, ClusterHealth health, List<Problem> metadataTroubles, boolean withTables) {
         Map<String, @Nullable Object> document = StateDocument.of(image, withTables);
         var groups = new ArrayList<Map<String, @Nullable Object>>();
         for (ShardGroupImage group : image.groups().values()) groups.add(group(group, image.durability(), health));
         document.put("shard_groups", groups);
-        List<String> troubles = troubles(image, health);
+        List<Problem> troubles = troubles(image, health);
         troubles.addAll(metadataTroubles);
         document.put("degraded", !troubles.isEmpty());
-        document.put("degraded_reasons", troubles);
+        putProblems(document, troubles);
         return document;
+    }
+
+    /** Adds two lists of the same length and order: the messages and the codes. */
+    static void putProblems(Map<String, @Nullable Object> document, List<Problem> problems) {
+        document.put("degraded_reasons", problems.stream().map(Problem::message).toList());
+        document.put("degraded_codes", problems.stream().map(problem -> problem.code().toString()).toList());
+    }
+
+    private static Optional<ProblemCode> problemCode(@Nullable GroupStatus status) {
+        return status == null ? Optional.of(ProblemCode.NOT_PROBED) : Optional.ofNullable(status.problem()).map(Problem::code);
     }
 
     private static Map<String, @Nullable Object> group(ShardGroupImage group, Durability durability, ClusterHealth health) {
@@ -44,6 +58,7 @@ final class ClusterInfo {
         var status = health.group(group.id());
         out.put("leads", status.map(GroupStatus::leads).orElse(false));
         out.put("reason", status.map(GroupStatus::reason).orElse("not probed yet"));
+        out.put("reason_code", problemCode(status.orElse(null)).map(ProblemCode::toString).orElse(""));
         out.put("rows", health.compared(group).map(ClusterInfo::rows).orElse(null));
         out.put("nodes", group.members().stream().map(member -> node(group, member, health)).toList());
         return out;
@@ -59,10 +74,10 @@ final class ClusterInfo {
         out.put("uri", member.uri());
         out.put("node_id", member.nodeId() == null ? null : member.nodeId().value());
         NodeStatus status = health.node(member.uri()).orElse(null);
-        out.put("state", status == null ? "unknown" : status.state());
+        out.put("state", (status == null ? NodeState.UNKNOWN : status.state()).toString());
         if (status == null) return out;
         out.put("reason", status.reason());
-        out.put("breaker", status.breaker());
+        out.put("breaker", status.breakerOpen() ? "open" : "closed");
         Behind behind = health.behind(group.id(), member).orElse(null);
         out.put("lag", behind == null ? null : behind.entries());
         out.put("lag_seconds", behind == null ? null : behind.time().toMillis() / 1000.0);
@@ -71,7 +86,7 @@ final class ClusterInfo {
         out.put("transport", transport == null ? null : transport.toString());
         if (report == null) return out;
         out.put("answers_as", report.nodeId().value());
-        out.put("role", report.role());
+        out.put("role", report.role().text());
         out.put("release", report.release());
         out.put("seen_epoch", report.seenEpoch().value());
         out.put("last_lsn", report.lastLsn().value());
@@ -85,37 +100,37 @@ final class ClusterInfo {
         return out;
     }
 
-    private static List<String> troubles(ClusterImage image, ClusterHealth health) {
-        var troubles = new ArrayList<String>();
+    private static List<Problem> troubles(ClusterImage image, ClusterHealth health) {
+        var troubles = new ArrayList<Problem>();
         for (ShardGroupImage group : image.groups().values()) {
             GroupStatus status = health.group(group.id()).orElse(null);
             if (status == null || !status.leads()) {
-                troubles.add("shard group " + group.id() + " has no leading primary: " + (status == null ? "not probed yet" : status.reason()));
+                troubles.add(new Problem(problemCode(status).orElseThrow(), "shard group " + group.id() + " has no leading primary: " + (status == null ? "not probed yet" : status.reason())));
             }
             for (MemberImage member : group.members()) {
                 health.node(member.uri()).filter(node -> !node.healthy()).ifPresent(node ->
-                        troubles.add(member.uri() + " is " + node.state() + (node.reason().isEmpty() ? "" : ": " + node.reason())));
+                        troubles.add(new Problem(ProblemCode.NODE_NOT_HEALTHY, member.uri() + " is " + node.state() + (node.reason().isEmpty() ? "" : ": " + node.reason()))));
                 health.node(member.uri()).map(NodeStatus::detour).filter(detour -> !detour.isEmpty()).ifPresent(detour ->
-                        troubles.add(member.uri() + ": " + detour));
+                        troubles.add(new Problem(ProblemCode.HTTP_FALLBACK, member.uri() + ": " + detour)));
             }
             troubles.addAll(unreached(group, health));
             if (image.durability().mirrors()) {
                 group.replicas().stream().filter(replica -> replica.state() != ReplicaState.ACTIVE && !health.differs(group, replica.member().uri()))
-                        .forEach(replica -> troubles.add(behind(group, replica)));
+                        .forEach(replica -> troubles.add(new Problem(ProblemCode.REPLICA_OUT_OF_SYNC, behind(group, replica))));
             }
             health.compared(group).filter(compared -> !compared.differing().isEmpty()).ifPresent(compared -> troubles.add(
-                    "shard group " + group.id() + ": " + String.join(", ", compared.differing()) + " and its primary have different rows (" + compared.where()
-                            + "), and nobody can tell whose are right: a person has the wrong copy rebuilt"));
+                    new Problem(ProblemCode.REPLICAS_DIVERGED, "shard group " + group.id() + ": " + String.join(", ", compared.differing()) + " and its primary have different rows (" + compared.where()
+                            + "), and nobody can tell whose are right: a person has the wrong copy rebuilt")));
             int active = group.activeMembers().size();
             int minimum = image.durability().minActiveMembers();
             long away = away(group, health);
             if (active < minimum) {
-                troubles.add("shard group " + group.id() + " takes no writes: it has " + active + " active members, min_active_members is " + minimum);
+                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " takes no writes: it has " + active + " active members, min_active_members is " + minimum));
             } else if (minimum > 1 && active - away < minimum) {
-                troubles.add("shard group " + group.id() + " takes no writes: " + away + " of its " + active
-                        + " active members do not answer, min_active_members is " + minimum);
+                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " takes no writes: " + away + " of its " + active
+                        + " active members do not answer, min_active_members is " + minimum));
             } else if (image.durability().mirrors() && active == 1 && !group.replicas().isEmpty()) {
-                troubles.add("shard group " + group.id() + " has no active replica: its newest rows are on one disk");
+                troubles.add(new Problem(ProblemCode.NO_ACTIVE_REPLICA, "shard group " + group.id() + " has no active replica: its newest rows are on one disk"));
             }
         }
         return troubles;
@@ -131,15 +146,15 @@ final class ClusterInfo {
     }
 
     /** Members that answer here and do not reach each other. Who does not answer here either is told of already. */
-    private static List<String> unreached(ShardGroupImage group, ClusterHealth health) {
-        var troubles = new ArrayList<String>();
+    private static List<Problem> unreached(ShardGroupImage group, ClusterHealth health) {
+        var troubles = new ArrayList<Problem>();
         for (MemberImage member : group.members()) {
             NodeReport report = health.node(member.uri()).filter(NodeStatus::healthy).map(NodeStatus::report).orElse(null);
             if (report == null) continue;
             new TreeMap<>(report.unreached()).forEach((uri, reason) -> {
                 if (health.node(uri).filter(NodeStatus::healthy).isPresent()) {
-                    troubles.add(member.uri() + " cannot reach " + uri + ", a member of its shard group: " + reason
-                            + "; members need each other's gRPC ports, and must take each other's keys");
+                    troubles.add(new Problem(ProblemCode.PEER_UNREACHABLE, member.uri() + " cannot reach " + uri + ", a member of its shard group: " + reason
+                            + "; members need each other's gRPC ports, and must take each other's keys"));
                 }
             });
         }

@@ -16,7 +16,7 @@ final class LeasePage {
 
     static Map<String, @Nullable Object> of(LeaseStatus status) {
         var out = new LinkedHashMap<String, @Nullable Object>();
-        out.put("role", status.role());
+        out.put("role", status.role().toString());
         out.put("leads", status.leads());
         out.put("leader", status.leader() == null ? null : leader(status.leader()));
         out.put("lease_enabled", true);

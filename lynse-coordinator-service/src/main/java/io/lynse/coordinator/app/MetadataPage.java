@@ -4,7 +4,9 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.OwnersHealth;
 import io.lynse.coordinator.owners.OwnersStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.status.Problem;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.model.RaftRole;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,11 +36,11 @@ final class MetadataPage {
         page.put("healthy_owners", health.healthy());
         page.put("quorum", health.quorum());
         page.put("decides", health.decides());
-        page.put("leader", health.owners().stream().filter(owner -> owner.role().equals("leader")).map(owner -> owner.address().uri()).findFirst().orElse(null));
+        page.put("leader", health.owners().stream().filter(owner -> owner.role() == RaftRole.LEADER).map(owner -> owner.address().uri()).findFirst().orElse(null));
         page.put("connected_owner", health.followed() == null ? null : health.followed().uri());
         page.put("committed_version", image.metaEpoch());
         page.put("degraded", seen.degraded() || health.rollback() != null || health.healthy() < health.owners().size());
-        page.put("degraded_reasons", troubles(health, seen));
+        ClusterInfo.putProblems(page, troubles(health, seen));
         page.put("warnings", seen.warnings());
         page.put("configured_owners", uris(settings.owners()));
         page.put("cache_path", settings.statePath().toString());
@@ -49,7 +51,7 @@ final class MetadataPage {
         var out = new LinkedHashMap<String, @Nullable Object>();
         out.put("uri", owner.address().uri());
         out.put("node_id", owner.node() == null ? null : owner.node().value());
-        out.put("role", owner.role());
+        out.put("role", owner.role().toString());
         out.put("healthy", owner.healthy());
         out.put("version", owner.position());
         out.put("logical_version", owner.metaEpoch());
@@ -58,7 +60,7 @@ final class MetadataPage {
     }
 
     /** What is wrong, for {@code degraded_reasons} here and of {@code /cluster_info}. */
-    static List<String> troubles(OwnersHealth health, OwnersStatus seen) {
+    static List<Problem> troubles(OwnersHealth health, OwnersStatus seen) {
         var troubles = new ArrayList<>(health.troubles());
         troubles.addAll(seen.troubles());
         return troubles;

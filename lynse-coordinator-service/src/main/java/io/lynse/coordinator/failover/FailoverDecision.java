@@ -1,5 +1,6 @@
 package io.lynse.coordinator.failover;
 
+import io.lynse.coordinator.status.Problem;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.Epoch;
@@ -30,9 +31,9 @@ public sealed interface FailoverDecision {
     /** The primary is being stopped, or its disk is full; it leads until another one does. @param next who follows it */
     record HandOver(Promote next) implements FailoverDecision {}
 
-    /** The group stays down. @param reason whom it waits for, and what is wrong with that member */
-    record NoSafeMember(ShardGroupId group, String reason) implements FailoverDecision {}
+    /** No member can be promoted safely, so the group stays unavailable. */
+    record NoSafeMember(ShardGroupId group, Problem problem) implements FailoverDecision {}
 
     /** The primary is silent, but nobody else has said that it is. */
-    record Disputed(ShardGroupId group, String reason) implements FailoverDecision {}
+    record Disputed(ShardGroupId group, Problem problem) implements FailoverDecision {}
 }

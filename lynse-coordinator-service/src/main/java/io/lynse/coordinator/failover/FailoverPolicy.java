@@ -5,6 +5,8 @@ import io.lynse.coordinator.failover.FailoverDecision.HandOver;
 import io.lynse.coordinator.failover.FailoverDecision.Keep;
 import io.lynse.coordinator.failover.FailoverDecision.NoSafeMember;
 import io.lynse.coordinator.failover.FailoverDecision.Promote;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CopyState;
@@ -41,16 +43,16 @@ public final class FailoverPolicy {
         List<Candidate> candidates = candidates(group, reports);
         Optional<Candidate> best = best(candidates.stream().filter(candidate -> check.objection(candidate.member()).isEmpty()));
         if (best.isEmpty()) {
-            Optional<String> objection = best(candidates.stream()).flatMap(candidate -> check.objection(candidate.member()));
+            Optional<Problem> objection = best(candidates.stream()).flatMap(candidate -> check.objection(candidate.member()));
             return new NoSafeMember(group.id(), objection.orElseGet(() -> waitsFor(group, reports)));
         }
         Candidate chosen = best.get();
         if (chosen.wasPrimary() && chosen.report().leads()) return new Keep(group.primary());
         // It lacks one collection, or has wrong rows; the other one would take no writes of any.
         if (primary != null && primary.leads() && !primary.full() && !primary.draining() && chosen.report().full()) return new Keep(group.primary());
-        if (primary == null && !chosen.report().misses()) return new Disputed(group.id(), group.primary() + " is silent, and no member can confirm that it is gone");
+        if (primary == null && !chosen.report().misses()) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, group.primary() + " is silent, and no member can confirm that it is gone"));
         if (chosen.wasPrimary() && !chosen.report().needsNewEpoch(group.epoch())) {
-            return new NoSafeMember(group.id(), group.primary() + " does not lead: " + chosen.report().trouble());
+            return new NoSafeMember(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " does not lead: " + chosen.report().trouble()));
         }
         boolean oldStays = primary != null && primary.isWhole() && !chosen.wasPrimary();
         return chosen.promotion(group, oldStays, cause(group, primary, chosen));
@@ -101,13 +103,13 @@ public final class FailoverPolicy {
                         .thenComparing(candidate -> candidate.member().uri()));
     }
 
-    private static String waitsFor(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
+    private static Problem waitsFor(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
         List<String> damaged = group.activeMembers().stream()
                 .flatMap(member -> Stream.ofNullable(reports.get(member)).filter(report -> !report.isWhole()).map(report -> member + ": " + report.trouble()))
                 .toList();
-        if (!damaged.isEmpty()) return "no active member has a copy that may lead: " + String.join("; ", damaged);
+        if (!damaged.isEmpty()) return new Problem(ProblemCode.NO_INTACT_MEMBER, "no active member has a copy that may lead: " + String.join("; ", damaged));
         String others = group.replicas().isEmpty() ? "" : "no other active member answers, and only force-promote has one lead that may lack writes; ";
-        return others + "waits for " + group.primary();
+        return new Problem(ProblemCode.PRIMARY_UNAVAILABLE, others + "waits for " + group.primary());
     }
 
     private record Candidate(MemberImage member, MemberReport report, boolean wasPrimary) {

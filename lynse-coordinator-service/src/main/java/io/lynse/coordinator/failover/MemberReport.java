@@ -4,6 +4,7 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
+import io.lynse.model.Role;
 import java.time.Duration;
 
 /**
@@ -44,7 +45,7 @@ public record MemberReport(
      * @param detection silence after which a member misses its primary, and a primary's disk counts as hanging
      */
     public static MemberReport of(NodeReport said, Epoch viewEpoch, Duration detection) {
-        boolean isPrimary = said.role().equals("primary");
+        boolean isPrimary = said.role() == Role.PRIMARY;
         boolean leads = said.canLead() && isPrimary && said.seenEpoch().equals(viewEpoch);
         boolean misses = said.primaryRefuses() || said.primarySilence().compareTo(detection) >= 0;
         // Members may share a disk, and are not asked at the same moment: one that hangs, too, is not to follow.

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.failover;
 
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CopyState;
@@ -26,18 +28,18 @@ import java.util.Optional;
 record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> reports, boolean requireWitness) {
 
     /** Returns why a member that has reported must not be promoted now, or empty if the rules allow it. */
-    Optional<String> objection(MemberImage member) {
+    Optional<Problem> objection(MemberImage member) {
         MemberReport report = Objects.requireNonNull(reports.get(member));
         if (!isUnverified(member, report)) return Optional.empty();
         MemberReport primary = reports.get(group.primary());
         if (primary != null && primary.leads()) {
-            return Optional.of(member + " was restarted and has not caught up with the primary yet");
+            return Optional.of(new Problem(ProblemCode.RESTARTED_MEMBER_BEHIND, member + " was restarted and has not caught up with the primary yet"));
         }
         Lsn floor = floor();
         if (report.lastLsn().compareTo(floor) < 0) {
-            return Optional.of("the log of " + member + " ends at LSN " + report.lastLsn() + ", but LSN " + floor
+            return Optional.of(new Problem(ProblemCode.RESTARTED_MEMBER_BEHIND, "the log of " + member + " ends at LSN " + report.lastLsn() + ", but LSN " + floor
                     + " was committed: its data directory is an old copy. Put the current data directory back, or use"
-                    + " force-promote on the member with the most data");
+                    + " force-promote on the member with the most data"));
         }
         return witnessObjection(member, report.log());
     }
@@ -60,7 +62,7 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
         return floor;
     }
 
-    private Optional<String> witnessObjection(MemberImage member, LogReport log) {
+    private Optional<Problem> witnessObjection(MemberImage member, LogReport log) {
         var silent = new ArrayList<String>();
         boolean witnessed = false;
         for (MemberImage other : group.activeMembers()) {
@@ -70,14 +72,14 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
                 silent.add(other.uri());
             } else if (witness.copy() != CopyState.DAMAGED && witness.copy() != CopyState.LOST) {
                 if (log.isBehind(witness.log())) {
-                    return Optional.of(member + " was restarted, and its log is behind that of " + other
-                            + ", which cannot lead now. Restart that member, or use force-promote");
+                    return Optional.of(new Problem(ProblemCode.RESTARTED_MEMBER_BEHIND, member + " was restarted, and its log is behind that of " + other
+                            + ", which cannot lead now. Restart that member, or use force-promote"));
                 }
                 witnessed = true;
             }
         }
         if (witnessed || silent.isEmpty() || !requireWitness) return Optional.empty();
-        return Optional.of(member + " was restarted, and no other in-sync member has confirmed that its log is current. Start "
-                + String.join(" or ", silent) + ", or use force-promote");
+        return Optional.of(new Problem(ProblemCode.WAITING_FOR_WITNESS, member + " was restarted, and no other in-sync member has confirmed that its log is current. Start "
+                + String.join(" or ", silent) + ", or use force-promote"));
     }
 }

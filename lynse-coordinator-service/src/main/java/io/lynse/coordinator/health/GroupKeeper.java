@@ -4,6 +4,9 @@ import io.lynse.coordinator.failover.FailoverDecision;
 import io.lynse.coordinator.failover.MemberReport;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.status.NodeState;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
@@ -238,12 +241,12 @@ final class GroupKeeper {
 
     private GroupStatus status(ShardGroupImage group, boolean leading) {
         return switch (watch.decision()) {
-            case FailoverDecision.Keep _, FailoverDecision.HandOver _ -> new GroupStatus(id, true, group.epoch(), "");
-            case FailoverDecision.NoSafeMember(_, String reason) -> new GroupStatus(id, false, group.epoch(), explained(group, reason));
-            case FailoverDecision.Disputed(_, String reason) -> new GroupStatus(id, false, group.epoch(), explained(group, reason));
+            case FailoverDecision.Keep _, FailoverDecision.HandOver _ -> new GroupStatus(id, group.epoch(), null);
+            case FailoverDecision.NoSafeMember(_, Problem problem) -> new GroupStatus(id, group.epoch(), explained(group, problem));
+            case FailoverDecision.Disputed(_, Problem problem) -> new GroupStatus(id, group.epoch(), explained(group, problem));
             case FailoverDecision.Promote promote ->
-                new GroupStatus(id, false, group.epoch(), promoting(promote.candidate(), leading));
-            case null -> new GroupStatus(id, false, group.epoch(), explained(group, group.primary() + " has not answered yet"));
+                new GroupStatus(id, group.epoch(), new Problem(ProblemCode.PROMOTION_PENDING, promoting(promote.candidate(), leading)));
+            case null -> new GroupStatus(id, group.epoch(), explained(group, new Problem(ProblemCode.NOT_PROBED, group.primary() + " has not answered yet")));
         };
     }
 
@@ -253,19 +256,21 @@ final class GroupKeeper {
     }
 
     /** The watch's reason, and what the primary's last probe said. */
-    private String explained(ShardGroupImage group, String reason) {
-        return means.health().node(group.primary().uri())
+    private Problem explained(ShardGroupImage group, Problem problem) {
+        String reason = problem.message();
+        String message = means.health().node(group.primary().uri())
                 .filter(status -> !status.healthy() && !status.reason().isEmpty())
                 .map(status -> reason + " (" + status.state() + ": " + status.reason() + ")")
                 .orElse(reason);
+        return new Problem(problem.code(), message);
     }
 
     private void publish(NodeStatus status) {
         NodeStatus known = means.health().node(status.member().uri()).orElse(null);
-        String before = known == null ? "unknown" : known.state();
+        NodeState before = known == null ? NodeState.UNKNOWN : known.state();
         means.health().put(status);
         if (status.transport() != null && !status.detour().isEmpty() == (known == null || known.detour().isEmpty())) tellTransport(status);
-        if (before.equals(status.state())) return;
+        if (before == status.state()) return;
         log.atLevel(status.healthy() ? Level.INFO : Level.WARN)
                 .addKeyValue("node", status.member().uri())
                 .addKeyValue("state", status.state())

@@ -1,12 +1,25 @@
 package io.lynse.coordinator.health;
 
+import io.lynse.coordinator.status.Problem;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a group has a primary that leads.
+ * Whether a shard group has a working primary.
  *
- * @param epoch  of the view in which it was judged
- * @param reason why it does not lead; empty: it does
+ * @param epoch the primary epoch at the time of the check
+ * @param problem why the group has no working primary, or null if it has one
  */
-public record GroupStatus(ShardGroupId group, boolean leads, Epoch epoch, String reason) {}
+public record GroupStatus(ShardGroupId group, Epoch epoch, @Nullable Problem problem) {
+
+    /** Returns whether the group has a working primary. */
+    public boolean leads() {
+        return problem == null;
+    }
+
+    /** Returns the problem's message, or an empty string if there is no problem. */
+    public String reason() {
+        return problem == null ? "" : problem.message();
+    }
+}

@@ -9,6 +9,8 @@ import io.lynse.coordinator.failover.FailoverDecision.NoSafeMember;
 import io.lynse.coordinator.failover.FailoverDecision.Promote;
 import io.lynse.coordinator.failover.FailoverPolicy;
 import io.lynse.coordinator.failover.MemberReport;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -231,7 +233,7 @@ public final class GroupWatch {
 
     private @Nullable FailoverDecision decide(ShardGroupImage group) {
         WatchedMember primary = watched(group.primary());
-        if (primary.last() instanceof Sighting.Odd) return new Disputed(group.id(), group.primary() + " answers, but not as a member");
+        if (primary.last() instanceof Sighting.Odd) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " answers, but not as a member"));
         if (primary.lastMet() == null && !primary.unhealthy()) return null;
         var reports = new HashMap<MemberImage, MemberReport>();
         boolean witnessMayCome = false;

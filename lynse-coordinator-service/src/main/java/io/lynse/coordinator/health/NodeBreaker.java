@@ -46,11 +46,6 @@ public final class NodeBreaker {
         return breaker.getState() == CircuitBreaker.State.OPEN;
     }
 
-    /** {@code closed} or {@code open}, as {@code /cluster_info} shows it. */
-    public String state() {
-        return open() ? "open" : "closed";
-    }
-
     private static final class ProbeFailed extends RuntimeException {
         ProbeFailed() {
             super("probe failed", null, false, false);

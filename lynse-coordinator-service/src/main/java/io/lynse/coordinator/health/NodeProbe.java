@@ -1,6 +1,5 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.coordinator.shardclient.Distrust;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
@@ -9,6 +8,7 @@ import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.http.net.Knock;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
@@ -45,7 +45,7 @@ public interface NodeProbe {
             node.learn(grpc, false);
             return switch (grpc) {
                 case ProbeOutcome.Answered(NodeReport report) -> new ProbeResult.Answered(report, "");
-                case ProbeOutcome.Refused(String state, String reason) -> new ProbeResult.Refused(state, reason);
+                case ProbeOutcome.Refused(NodeState state, String reason) -> new ProbeResult.Refused(state, reason);
                 // Of a process that died its machine says so at once: there is nothing to be asked by HTTP then. One that was silent has taken its time.
                 case ProbeOutcome.NoAnswer failed when failed.contact() != Contact.NONE && !first.passed() && nobodyListens(node.address()) -> gone();
                 case ProbeOutcome.NoAnswer failed -> byHttp(http, node, view, failed, httpShare);
@@ -69,7 +69,7 @@ public interface NodeProbe {
             node.learn(grpc, true);
             return new ProbeResult.Answered(report, detour(node, grpc));
         }
-        if (answer instanceof ProbeOutcome.Refused(String state, String reason) && state.equals(Distrust.STATE)) return new ProbeResult.Refused(state, reason);
+        if (answer instanceof ProbeOutcome.Refused(NodeState state, String reason) && state == NodeState.WRONG_CERTIFICATE) return new ProbeResult.Refused(state, reason);
         String more = answer instanceof ProbeOutcome.Refused(_, String why) ? "; " + why : "";
         Http life = lives.join();
         // What it is as a member hangs, on a disk that does not answer, say: its group must go on without it.
@@ -78,7 +78,7 @@ public interface NodeProbe {
         }
         return switch (life) {
             case OK -> new ProbeResult.HttpOnly("gRPC fails, HTTP answers: " + grpc.reason() + more + "; open its port " + node.address().grpcPort());
-            case SECURE -> new ProbeResult.Refused(Distrust.STATE, "it wants a secure connection, and the cluster has its address with http://: start it without --tls-certificate");
+            case SECURE -> new ProbeResult.Refused(NodeState.WRONG_CERTIFICATE, "it wants a secure connection, and the cluster has its address with http://: start it without --tls-certificate");
             case REFUSED -> nobodyListens(node.address()) ? gone() : new ProbeResult.Silent(grpc.reason()); // it was dying: ports close one after the other
             case NO_ANSWER -> new ProbeResult.Silent(grpc.reason());
         };

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.health;
 
 import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.status.NodeState;
 
 /** What one probe of one node brought, in both forms. Only silence counts against its health: every other state is one of its own. */
 public sealed interface ProbeResult {
@@ -12,7 +13,7 @@ public sealed interface ProbeResult {
     record HttpOnly(String reason) implements ProbeResult {}
 
     /** The node answers, and will not talk to us: a wrong key, another version, a certificate that is not believed. */
-    record Refused(String state, String reason) implements ProbeResult {}
+    record Refused(NodeState state, String reason) implements ProbeResult {}
 
     /** The machine refused a connection to both of the node's ports. */
     record NobodyListens(String reason) implements ProbeResult {}

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.lease;
 
+import io.lynse.coordinator.status.CoordinatorRole;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import java.time.Instant;
@@ -29,8 +30,8 @@ public record LeaseStatus(boolean leads, @Nullable Leader leader, List<Coordinat
     }
 
     /** As {@code /coordinator_status} names it (wire contract 8.4). */
-    public String role() {
-        if (others.isEmpty()) return "single";
-        return leads ? "leader" : "standby";
+    public CoordinatorRole role() {
+        if (others.isEmpty()) return CoordinatorRole.SINGLE;
+        return leads ? CoordinatorRole.LEADER : CoordinatorRole.STANDBY;
     }
 }

@@ -2,7 +2,10 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,7 +31,7 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
      * @param error    why it does not count; null: it counts
      * @param lost     whether what it kept is gone, so that no start of it helps
      */
-    public record Owner(NodeAddress address, @Nullable NodeId node, String role, long position, long metaEpoch, @Nullable String error, boolean lost) {
+    public record Owner(NodeAddress address, @Nullable NodeId node, RaftRole role, long position, long metaEpoch, @Nullable String error, boolean lost) {
         public boolean healthy() {
             return error == null;
         }
@@ -82,7 +85,7 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
 
     private static Owner owner(NodeAddress address, @Nullable NodeId node, Survey survey, String clusterId) {
         OwnerState state = survey.heard().get(address);
-        if (state == null) return new Owner(address, node, "", 0, 0, survey.silence().getOrDefault(address, "not asked yet"), false);
+        if (state == null) return new Owner(address, node, RaftRole.NONE, 0, 0, survey.silence().getOrDefault(address, "not asked yet"), false);
         NodeId owner = node == null ? state.node() : node;
         // Its disk may be at another node's address.
         boolean lost = survey.heard().values().stream().noneMatch(met -> met != null && met.node().equals(owner) && met.group() != null);
@@ -135,14 +138,14 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
     }
 
     /** What is wrong with them together, or would be after one more loss; in words for an operator. */
-    public List<String> troubles() {
+    public List<Problem> troubles() {
         if (!decides()) {
-            return List.of("the cluster's metadata cannot change: no majority of its owners is heard (" + quorum() + " of " + owners.size() + " are needed);"
-                    + " failover waits for them");
+            return List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "the cluster's metadata cannot change: no majority of its owners is heard (" + quorum() + " of " + owners.size() + " are needed);"
+                    + " failover waits for them"));
         }
-        var troubles = new ArrayList<String>();
-        if (rollback != null) troubles.add(rollback);
-        if (!replicated()) troubles.add("the cluster's metadata is kept by " + owners.getFirst().address() + " alone: its loss stops failover; three owners would bear it");
+        var troubles = new ArrayList<Problem>();
+        if (rollback != null) troubles.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, rollback));
+        if (!replicated()) troubles.add(new Problem(ProblemCode.METADATA_NOT_REPLICATED, "the cluster's metadata is kept by " + owners.getFirst().address() + " alone: its loss stops failover; three owners would bear it"));
         return troubles;
     }
 

@@ -2,6 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
+import io.lynse.model.RaftRole;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +41,7 @@ final class OwnersWatch implements AutoCloseable {
         this.clusterId = clusterId;
         this.nodes = nodes;
         this.clients = clients;
-        this.health = new OwnersHealth(owners.stream().map(owner -> new OwnersHealth.Owner(owner, null, "", 0, 0, null, false)).toList(), null);
+        this.health = new OwnersHealth(owners.stream().map(owner -> new OwnersHealth.Owner(owner, null, RaftRole.NONE, 0, 0, null, false)).toList(), null);
         this.thread = Thread.ofVirtual().name("metadata-owners").start(this::run);
     }
 

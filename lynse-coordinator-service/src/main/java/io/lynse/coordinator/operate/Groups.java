@@ -10,6 +10,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.Role;
 import io.lynse.model.ShardGroupId;
 
 /** Finds what an operator names, in an image that holds every change that was answered before. */
@@ -41,7 +42,7 @@ final class Groups {
     /** @param primary what the node at the primary's address said just now */
     static boolean leads(ShardGroupImage group, ProbeOutcome primary) {
         return primary instanceof ProbeOutcome.Answered(NodeReport said)
-                && group.primary().is(said.nodeId()) && said.canLead() && said.role().equals("primary") && said.seenEpoch().equals(group.epoch());
+                && group.primary().is(said.nodeId()) && said.canLead() && said.role() == Role.PRIMARY && said.seenEpoch().equals(group.epoch());
     }
 
     static LynseException conflict(String reason) {

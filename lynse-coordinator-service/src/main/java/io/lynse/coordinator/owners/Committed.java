@@ -1,6 +1,7 @@
 package io.lynse.coordinator.owners;
 
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.model.RaftRole;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +19,7 @@ record Committed(UUID group, List<OwnerState.Owner> owners) {
     static Optional<Committed> newest(String clusterId, Collection<OwnerState> told) {
         return told.stream()
                 .filter(state -> clusterId.equals(state.clusterId()) && state.isOwner())
-                .max(Comparator.comparingLong(OwnerState::term).thenComparing(state -> state.role().equals("leader")))
+                .max(Comparator.comparingLong(OwnerState::term).thenComparing(state -> state.role() == RaftRole.LEADER))
                 .flatMap(state -> state.keeps().map(group -> new Committed(group, state.owners())));
     }
 

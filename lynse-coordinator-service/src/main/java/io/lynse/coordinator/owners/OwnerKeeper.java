@@ -4,6 +4,8 @@ import io.lynse.coordinator.shardclient.AllAtOnce;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
@@ -149,7 +151,7 @@ public final class OwnerKeeper implements AutoCloseable {
         Map<String, OwnerState> heard = ask(nodes);
         Committed now = Committed.newest(image.get().clusterId(), heard.values()).orElse(known);
         if (now == null) {
-            status = new OwnersStatus(List.of(), List.of("no owner of the cluster's metadata answers"), List.of());
+            status = new OwnersStatus(List.of(), List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "no owner of the cluster's metadata answers")), List.of());
             return new Look(null, heard, new OwnerRepair.Finding(status.troubles(), null));
         }
         known = now;
@@ -163,7 +165,7 @@ public final class OwnerKeeper implements AutoCloseable {
         OwnersStatus before = told;
         told = now;
         if (!now.troubles().equals(before.troubles())) {
-            if (now.degraded()) log.atWarn().addKeyValue("reasons", now.troubles()).log("the cluster's metadata is degraded");
+            if (now.degraded()) log.atWarn().addKeyValue("reasons", now.troubles().stream().map(Problem::message).toList()).log("the cluster's metadata is degraded");
             else log.atInfo().log("the owners of the cluster's metadata are well again");
         }
         if (!now.warnings().equals(before.warnings())) now.warnings().forEach(log::warn);

@@ -2,6 +2,8 @@ package io.lynse.coordinator.owners;
 
 import io.lynse.coordinator.metadata.MetadataRecovery;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +23,7 @@ final class OwnerRepair {
      * @param troubles for people; none: all is well
      * @param change   null: there is nothing to do, or nothing can be done from here
      */
-    record Finding(List<String> troubles, @Nullable OwnerChange change) {
+    record Finding(List<Problem> troubles, @Nullable OwnerChange change) {
         Finding {
             troubles = List.copyOf(troubles);
         }
@@ -35,17 +37,17 @@ final class OwnerRepair {
     static Finding decide(Committed now, Map<String, OwnerState> heard, List<String> addable) {
         Map<OwnerState.Owner, OwnerCondition> conditions = new LinkedHashMap<>();
         for (OwnerState.Owner owner : now.owners()) conditions.put(owner, OwnerCondition.of(owner, now, heard));
-        var troubles = new ArrayList<String>();
+        var troubles = new ArrayList<Problem>();
         conditions.forEach((owner, condition) -> trouble(owner, condition, now.isSingle()).ifPresent(troubles::add));
         boolean incomplete = now.owners().size() % 2 == 0;
-        if (incomplete) troubles.add("there are " + now.owners().size() + " owners of the metadata, an even number: one is missing");
+        if (incomplete) troubles.add(new Problem(ProblemCode.OWNER_MISSING, "there are " + now.owners().size() + " owners of the metadata, an even number: one is missing"));
         long well = conditions.values().stream().filter(OwnerCondition.Well.class::isInstance).count();
         if (well <= now.owners().size() / 2) {
             long lost = conditions.values().stream().filter(OwnerRepair::isLost).count();
             boolean forGood = now.owners().size() - lost <= now.owners().size() / 2;
             if (!now.isSingle()) {
-                troubles.add("no majority of the owners of the metadata is well: nothing can be changed, what is known is still served"
-                        + (forGood ? ". " + MetadataRecovery.AFTER_LOST_MAJORITY : ""));
+                troubles.add(new Problem(ProblemCode.METADATA_NO_QUORUM, "no majority of the owners of the metadata is well: nothing can be changed, what is known is still served"
+                        + (forGood ? ". " + MetadataRecovery.AFTER_LOST_MAJORITY : "")));
             }
             return new Finding(troubles, null);
         }
@@ -60,18 +62,18 @@ final class OwnerRepair {
         return condition instanceof OwnerCondition.Emptied || condition instanceof OwnerCondition.Replaced;
     }
 
-    private static Optional<String> trouble(OwnerState.Owner owner, OwnerCondition condition, boolean single) {
+    private static Optional<Problem> trouble(OwnerState.Owner owner, OwnerCondition condition, boolean single) {
         String whose = "the metadata owner at " + owner.address() + " (node " + owner.node() + ") ";
         String lost = single ? ": the only copy of the metadata is lost. Nothing is formed anew by itself. Stop the coordinators and run " + MetadataRecovery.COMMAND : "";
         return switch (condition) {
             case OwnerCondition.Well _ -> Optional.empty();
-            case OwnerCondition.Silent _ -> Optional.of(whose + "does not answer: start it, or open that port"
-                    + (single ? "" : "; if it is lost for good, name another with bin/lynse cluster change-owners"));
-            case OwnerCondition.Ended _ -> Optional.of(whose + "has ended its part in it: restart that node");
-            case OwnerCondition.Emptied _ -> Optional.of(whose + "has lost its copy" + lost);
-            case OwnerCondition.Replaced(var by, _) -> Optional.of(whose + "was replaced by node " + by.node() + ", whose disk has no copy" + lost);
-            case OwnerCondition.Moved(var to) -> Optional.of(whose + "is at " + to.address() + " now");
-            case OwnerCondition.Wrong(String why) -> Optional.of(whose + "is not there: " + why);
+            case OwnerCondition.Silent _ -> Optional.of(new Problem(ProblemCode.OWNER_UNRESPONSIVE, whose + "does not answer: start it, or open that port"
+                    + (single ? "" : "; if it is lost for good, name another with bin/lynse cluster change-owners")));
+            case OwnerCondition.Ended _ -> Optional.of(new Problem(ProblemCode.OWNER_STOPPED, whose + "has ended its part in it: restart that node"));
+            case OwnerCondition.Emptied _ -> Optional.of(new Problem(ProblemCode.OWNER_DATA_LOST, whose + "has lost its copy" + lost));
+            case OwnerCondition.Replaced(var by, _) -> Optional.of(new Problem(ProblemCode.OWNER_DATA_LOST, whose + "was replaced by node " + by.node() + ", whose disk has no copy" + lost));
+            case OwnerCondition.Moved(var to) -> Optional.of(new Problem(ProblemCode.OWNER_MOVED, whose + "is at " + to.address() + " now"));
+            case OwnerCondition.Wrong(String why) -> Optional.of(new Problem(ProblemCode.OWNER_MISMATCH, whose + "is not there: " + why));
         };
     }
 

@@ -2,7 +2,9 @@ package io.lynse.coordinator.owners;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.status.Problem;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param troubles none: all is well
  * @param warnings what is not wrong, but whoever runs the cluster should know
  */
-public record OwnersStatus(List<Seen> owners, List<String> troubles, List<String> warnings) {
+public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<String> warnings) {
 
     static final OwnersStatus UNKNOWN = new OwnersStatus(List.of(), List.of(), List.of());
 
@@ -27,7 +29,7 @@ public record OwnersStatus(List<Seen> owners, List<String> troubles, List<String
      * @param uri    null: its address is none of the cluster's nodes'
      * @param answer node id of whoever answers there; null: nobody
      */
-    public record Seen(String address, @Nullable String uri, NodeId node, @Nullable NodeId answer, String role) {}
+    public record Seen(String address, @Nullable String uri, NodeId node, @Nullable NodeId answer, RaftRole role) {}
 
     public OwnersStatus {
         owners = List.copyOf(owners);
@@ -37,12 +39,12 @@ public record OwnersStatus(List<Seen> owners, List<String> troubles, List<String
 
     /** @param configured whom this coordinator's configuration names @param nodes whose address of gRPC it is */
     static OwnersStatus of(
-            Committed now, List<String> troubles, Map<String, OwnerState> heard, List<NodeAddress> configured, Function<String, @Nullable NodeAddress> nodes) {
+            Committed now, List<Problem> troubles, Map<String, OwnerState> heard, List<NodeAddress> configured, Function<String, @Nullable NodeAddress> nodes) {
         var seen = new ArrayList<Seen>();
         for (OwnerState.Owner owner : now.owners()) {
             OwnerState there = heard.get(owner.address());
             NodeAddress node = nodes.apply(owner.address());
-            seen.add(new Seen(owner.address(), node == null ? null : node.uri(), owner.node(), there == null ? null : there.node(), there == null ? "" : there.role()));
+            seen.add(new Seen(owner.address(), node == null ? null : node.uri(), owner.node(), there == null ? null : there.node(), there == null ? RaftRole.NONE : there.role()));
         }
         return new OwnersStatus(seen, troubles, warnings(now, configured));
     }

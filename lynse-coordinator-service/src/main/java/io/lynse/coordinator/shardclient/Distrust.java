@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Distrust {
 
-    /** The node's state then. */
-    public static final String STATE = "wrong_certificate";
-
     /** What the JDK says of an answer in plain, where Netty has a type for it. */
     private static final String PLAIN = "plaintext connection?";
 

@@ -4,6 +4,7 @@ import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
+import io.lynse.model.Role;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.Unreached;
 import java.time.Duration;
@@ -43,7 +44,7 @@ public record NodeReport(
         Epoch seenEpoch,
         Epoch ledEpoch,
         boolean canLead,
-        String role,
+        Role role,
         Lsn lastLsn,
         Lsn committedLsn,
         long largestStamp,
@@ -75,7 +76,7 @@ public record NodeReport(
                 new Epoch(reply.getSeenEpoch()),
                 new Epoch(reply.getLedEpoch()),
                 reply.getCanLead(),
-                reply.getRole(),
+                Role.parse(reply.getRole()),
                 new Lsn(reply.getLastLsn()),
                 new Lsn(reply.getCommittedLsn()),
                 reply.getLargestStamp(),

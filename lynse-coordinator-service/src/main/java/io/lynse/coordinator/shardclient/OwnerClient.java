@@ -17,6 +17,7 @@ import io.lynse.metadata.wire.CommandWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.Deadline;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.ChangeOwnersRequest;
 import io.lynse.wire.v1.DescribeOwnerRequest;
@@ -187,7 +188,7 @@ public final class OwnerClient {
                 new NodeId(report.getNodeId()),
                 report.getGroupId().isEmpty() ? null : UUID.fromString(report.getGroupId()),
                 report.getClusterId().isEmpty() ? null : report.getClusterId(),
-                report.getRole(),
+                RaftRole.parse(report.getRole()),
                 report.getOwnersList().stream().map(owner -> new OwnerState.Owner(new NodeId(owner.getNodeId()), owner.getAddress())).toList(),
                 report.hasLeader() ? new NodeId(report.getLeader().getNodeId()) : null,
                 report.getApplied(),

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param memberOf  the cluster in which it has its place, on its disk, owner or not; null: none
  */
 public record OwnerState(
-        NodeId node, @Nullable UUID group, @Nullable String clusterId, String role, List<Owner> owners, @Nullable NodeId leader, long applied, long metaEpoch,
+        NodeId node, @Nullable UUID group, @Nullable String clusterId, RaftRole role, List<Owner> owners, @Nullable NodeId leader, long applied, long metaEpoch,
         long term, boolean closed, @Nullable String memberOf) {
 
     /** @param address host:port of its gRPC */
@@ -56,6 +57,6 @@ public record OwnerState(
                 .orElse(owners);
         boolean isOver = group != null && !successors.isEmpty() && successors.stream().noneMatch(owner -> owner.node().equals(node))
                 && successors.stream().allMatch(owner -> heard.containsKey(owner.address()));
-        return isOver ? new OwnerState(node, null, null, "", List.of(), null, 0, 0, term, false, memberOf != null ? memberOf : clusterId) : this;
+        return isOver ? new OwnerState(node, null, null, RaftRole.NONE, List.of(), null, 0, 0, term, false, memberOf != null ? memberOf : clusterId) : this;
     }
 }

@@ -1,12 +1,14 @@
 package io.lynse.coordinator.shardclient;
 
+import io.lynse.coordinator.status.NodeState;
+
 /** What one probe brought, by one way. */
 public sealed interface ProbeOutcome {
 
     record Answered(NodeReport report) implements ProbeOutcome {}
 
-    /** It answers, and will not talk to us. @param state {@code wrong_key}, {@code wrong_version} or {@link Distrust#STATE} */
-    record Refused(String state, String reason) implements ProbeOutcome {}
+    /** The node responded, but rejected the probe because of its API key, protocol version or TLS settings. */
+    record Refused(NodeState state, String reason) implements ProbeOutcome {}
 
     record NoAnswer(String reason, Contact contact) implements ProbeOutcome {}
 

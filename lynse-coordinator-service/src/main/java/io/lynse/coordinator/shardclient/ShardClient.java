@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -269,14 +270,14 @@ public final class ShardClient implements AutoCloseable {
             Status status = Status.fromThrowable(failed);
             return switch (status.getCode()) {
                 case UNAUTHENTICATED, PERMISSION_DENIED ->
-                    new ProbeOutcome.Refused("wrong_key", "it refuses this coordinator's key: check --shard-api-key");
-                case UNIMPLEMENTED -> new ProbeOutcome.Refused("wrong_version", "it speaks another version of the protocol");
+                    new ProbeOutcome.Refused(NodeState.WRONG_KEY, "it refuses this coordinator's key: check --shard-api-key");
+                case UNIMPLEMENTED -> new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "it speaks another version of the protocol");
                 default -> Distrust.reason(status.getCause()) instanceof String distrust
-                        ? new ProbeOutcome.Refused(Distrust.STATE, distrust)
+                        ? new ProbeOutcome.Refused(NodeState.WRONG_CERTIFICATE, distrust)
                         : new ProbeOutcome.NoAnswer(CallErrors.reason(status), ways.contact(by, status));
             };
         } catch (IllegalArgumentException garbled) {
-            return new ProbeOutcome.Refused("wrong_version", "its answer makes no sense: " + garbled.getMessage());
+            return new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "its answer makes no sense: " + garbled.getMessage());
         }
     }
 

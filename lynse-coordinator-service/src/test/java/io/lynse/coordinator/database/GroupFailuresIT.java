@@ -9,8 +9,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.coordinator.shardclient.FakeShard.Mood;
 import io.lynse.coordinator.shardclient.FakeShard;
+import io.lynse.coordinator.shardclient.FakeShard.Mood;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
@@ -196,7 +197,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg1")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Unavailable.class);
-        await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse("").equals("unhealthy"));
+        await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse(null) == NodeState.UNHEALTHY);
         await().untilAsserted(() -> assertThat(cluster.health.group(SG1)).hasValueSatisfying(status -> assertThat(status.reason()).contains("waits for").contains("unhealthy")));
         cluster.b.start();
         cluster.awaitLeading(SG1);
@@ -207,7 +208,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     void aWipedPrimaryIsNotPromotedAndSaysWhomTheGroupWaitsFor() {
         Epoch before = cluster.epoch(SG1);
         cluster.b.wipe("somebody-else");
-        await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse("").equals("other_node"));
+        await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse(null) == NodeState.OTHER_NODE);
         await().until(() -> cluster.health.group(SG1).filter(status -> !status.leads()).isPresent());
         assertThat(cluster.epoch(SG1)).isEqualTo(before);
         assertThat(cluster.health.group(SG1)).hasValueSatisfying(status ->

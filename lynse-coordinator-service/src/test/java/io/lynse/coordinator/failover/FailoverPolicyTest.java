@@ -9,6 +9,8 @@ import io.lynse.coordinator.failover.FailoverDecision.Keep;
 import io.lynse.coordinator.failover.FailoverDecision.NoSafeMember;
 import io.lynse.coordinator.failover.FailoverDecision.Promote;
 import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
@@ -18,6 +20,7 @@ import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
+import io.lynse.model.Role;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
@@ -40,23 +43,22 @@ class FailoverPolicyTest {
     // The same, but b and c are active.
     static final ShardGroupImage REPLICATED = group(ReplicaState.ACTIVE);
 
-    static final String NOBODY_ELSE = "no other active member answers, and only force-promote has one lead that may lack writes; waits for http://a:1 (node node-a)";
 
     static final List<Arguments> TABLE = List.of(
             arguments("the primary leads", IDLE, Map.of(A, leading(7, 41), B, following(7, 0)), new Keep(A)),
             arguments("a restarted primary is promoted anew", IDLE, Map.of(A, restarted(7, 41)), new Promote(SG0, A, new Epoch(7), new Epoch(7), false, PromotionCause.RESTARTED, Lsn.NONE)),
             arguments("above whatever it has seen", IDLE, Map.of(A, restarted(9, 41)), new Promote(SG0, A, new Epoch(7), new Epoch(9), false, PromotionCause.RESTARTED, Lsn.NONE)),
             arguments("a new epoch is no cure for another trouble", IDLE, Map.of(A, new MemberReport(false, new Epoch(7), new Epoch(6), new Lsn(41), false, CopyState.WHOLE, "its disk is full")),
-                    new NoSafeMember(SG0, "http://a:1 (node node-a) does not lead: its disk is full")),
+                    unavailable(ProblemCode.PRIMARY_NOT_LEADING, "its disk is full")),
             arguments("only stale replicas are left", IDLE, Map.of(B, following(7, 99), C, following(7, 99)),
-                    new NoSafeMember(SG0, NOBODY_ELSE)),
-            arguments("nobody is left", REPLICATED, Map.of(), new NoSafeMember(SG0, NOBODY_ELSE)),
+                    unavailable(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote")),
+            arguments("nobody is left", REPLICATED, Map.of(), unavailable(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote")),
             arguments("a silent primary is not replaced on one coordinator's word", REPLICATED, Map.of(B, following(7, 41)),
-                    new Disputed(SG0, "http://a:1 (node node-a) is silent, and no member can confirm that it is gone")),
+                    new Disputed(SG0, new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, "http://a:1"))),
             arguments("a silent primary that the candidate misses too is replaced", REPLICATED, Map.of(B, missing(7, 41), C, missing(7, 40)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
             arguments("it is the candidate that must miss it", REPLICATED, Map.of(B, following(7, 41), C, missing(7, 40)),
-                    new Disputed(SG0, "http://a:1 (node node-a) is silent, and no member can confirm that it is gone")),
+                    new Disputed(SG0, new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, "http://a:1"))),
             arguments("a longer active log wins over a restarted primary's, which stays active", REPLICATED, Map.of(A, restarted(7, 40), B, following(7, 41)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), true, PromotionCause.RESTARTED, Lsn.NONE)),
             arguments("over that of one that has not begun to lead, too", REPLICATED, Map.of(A, called(7, 40), B, following(7, 41)),
@@ -79,7 +81,7 @@ class FailoverPolicyTest {
             arguments("a whole member goes before a damaged one with a longer log", REPLICATED, Map.of(B, damaged(missing(7, 42)), C, missing(7, 41)),
                     new Promote(SG0, C, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
             arguments("a damaged replica is not promoted, even alone", REPLICATED, Map.of(B, damaged(missing(7, 41))),
-                    new NoSafeMember(SG0, "no active member has a copy that may lead: http://b:1 (node node-b): a row was altered")),
+                    unavailable(ProblemCode.NO_INTACT_MEMBER, "http://b:1 (node node-b): ")),
             arguments("a primary that is being stopped hands over to the longest log", REPLICATED, Map.of(A, stopping(leading(7, 41)), B, following(7, 40), C, following(7, 41)),
                     new HandOver(new Promote(SG0, C, new Epoch(7), new Epoch(7), true, PromotionCause.STOPPED, Lsn.NONE))),
             arguments("but to nobody who is stale", IDLE, Map.of(A, stopping(leading(7, 41)), B, following(7, 41)), new Keep(A)),
@@ -95,22 +97,30 @@ class FailoverPolicyTest {
                     Map.of(A, hanging("primary", DETECTION), B, following(7, 40)), new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DISK_FAILED, Lsn.NONE)),
             arguments("not before the time after which any silence counts", REPLICATED, Map.of(A, hanging("primary", DETECTION.minusMillis(1)), B, following(7, 41)), new Keep(A)),
             arguments("nor by one whose disk hangs, too", REPLICATED, Map.of(A, hanging("primary", DETECTION), B, hanging("replica", DETECTION.dividedBy(2))),
-                    new NoSafeMember(SG0, "no active member has a copy that may lead: http://a:1 (node node-a): its log has waited for the disk for 3 s; "
-                            + "http://b:1 (node node-b): its log has waited for the disk for 1 s")),
+                    unavailable(ProblemCode.NO_INTACT_MEMBER, "3 s; http://b:1 (node node-b): ")),
             arguments("a replica's disk may be busy for a moment", REPLICATED, Map.of(A, hanging("primary", DETECTION), B, hanging("replica", Duration.ofMillis(900))),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DISK_FAILED, new Lsn(41))),
             arguments("a lost copy is followed by another", REPLICATED, Map.of(A, lost(7), B, following(7, 40)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DAMAGED, Lsn.NONE)),
             arguments("a restarted primary waits for a witness", REPLICATED, Map.of(A, restarted(7, 41)),
-                    new NoSafeMember(SG0, "http://a:1 (node node-a) was restarted, and no other in-sync member has confirmed that its log is current."
-                            + " Start http://b:1 or http://c:1, or use force-promote")),
+                    unavailable(ProblemCode.WAITING_FOR_WITNESS, "http://b:1 or http://c:1")),
             arguments("a lost copy leads nobody", REPLICATED, Map.of(A, lost(7)),
-                    new NoSafeMember(SG0, "no active member has a copy that may lead: http://a:1 (node node-a): its log is damaged")));
+                    unavailable(ProblemCode.NO_INTACT_MEMBER, "http://a:1 (node node-a): ")));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
     void decides(String when, ShardGroupImage group, Map<MemberImage, MemberReport> reports, FailoverDecision expected) {
-        assertThat(FailoverPolicy.decide(group, reports, true)).isEqualTo(expected);
+        assertThat(FailoverPolicy.decide(group, reports, true))
+                .usingRecursiveComparison()
+                .withStrictTypeChecking()
+                .withEqualsForType(
+                        (Problem actual, Problem wanted) -> actual.code() == wanted.code() && actual.message().contains(wanted.message()), Problem.class)
+                .isEqualTo(expected);
+    }
+
+    /** Expects no promotion, with the given code and with a message that contains {@code detail}. */
+    private static FailoverDecision unavailable(ProblemCode code, String detail) {
+        return new NoSafeMember(SG0, new Problem(code, detail));
     }
 
     @Test
@@ -158,7 +168,7 @@ class FailoverPolicyTest {
 
     /** Of a member whose log has waited for its disk for that long. */
     private static MemberReport hanging(String role, Duration silence) {
-        return MemberReport.of(new NodeReport(new NodeId("node"), "1", "c", "sg0", new Epoch(7), new Epoch(7), true, role, new Lsn(41), new Lsn(41), 0, 0,
+        return MemberReport.of(new NodeReport(new NodeId("node"), "1", "c", "sg0", new Epoch(7), new Epoch(7), true, Role.parse(role), new Lsn(41), new Lsn(41), 0, 0,
                 CopyState.WHOLE, Duration.ZERO, false, false, silence, false, "", null, null, Map.of(), 0, new Epoch(7), false), new Epoch(7), DETECTION);
     }
 

@@ -47,7 +47,7 @@ class RestartCheckTest {
         var objection = new RestartCheck(group, reports, true).objection(A);
 
         assertThat(objection.isEmpty()).isEqualTo(allowed);
-        objection.ifPresent(reason -> assertThat(reason).contains("force-promote"));
+        objection.ifPresent(problem -> assertThat(problem.message()).contains("force-promote"));
     }
 
     @Test

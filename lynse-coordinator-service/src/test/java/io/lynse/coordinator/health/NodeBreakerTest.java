@@ -40,12 +40,12 @@ class NodeBreakerTest {
     void tellsWhenTheNodesHealthChanges() {
         var breaker = NodeBreaker.of(NodeBreaker.registry(2), "http://a:1");
         assertThat(breaker.record(false)).isFalse();
-        assertThat(breaker.state()).isEqualTo("closed");
+        assertThat(breaker.open()).isFalse();
         assertThat(breaker.record(false)).isTrue();
-        assertThat(breaker.state()).isEqualTo("open");
+        assertThat(breaker.open()).isTrue();
         assertThat(breaker.record(false)).isFalse();
         assertThat(breaker.record(true)).isTrue();
-        assertThat(breaker.state()).isEqualTo("closed");
+        assertThat(breaker.open()).isFalse();
     }
 
     @Test

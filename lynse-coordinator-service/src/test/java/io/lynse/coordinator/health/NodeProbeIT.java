@@ -10,6 +10,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
@@ -111,14 +112,14 @@ class NodeProbeIT {
     void aNodeThatWantsASecureConnectionLivesAndSaysSo() {
         status = 400;
         assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN)).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> {
-            assertThat(refused.state()).isEqualTo("wrong_certificate");
+            assertThat(refused.state()).isEqualTo(NodeState.WRONG_CERTIFICATE);
             assertThat(refused.reason()).contains("it wants a secure connection");
         });
     }
 
     @ParameterizedTest
-    @CsvSource({"https, wrong_certificate, it shows no certificate", "http, wrong_version, it speaks another version of the protocol"})
-    void aNodeThatListensForGrpcAndKnowsNoSuchCallsLivesAndSaysSo(String scheme, String state, String reason) throws IOException {
+    @CsvSource({"https, WRONG_CERTIFICATE, it shows no certificate", "http, WRONG_VERSION, it speaks another version of the protocol"})
+    void aNodeThatListensForGrpcAndKnowsNoSuchCallsLivesAndSaysSo(String scheme, NodeState state, String reason) throws IOException {
         Server stranger = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).build().start();
         try {
             assertThat(probe.probe(scheme + "://127.0.0.1:" + GrpcPort.httpPort(stranger.getPort()), VIEW, WITHIN)).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
+import io.lynse.model.Role;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
@@ -25,19 +27,19 @@ class NodeStatusTest {
     static final MemberImage NEW = new MemberImage("http://a:1", null);
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the member itself", KNOWN, answer("node-a", "c1", 7, ""), "healthy", ""),
-            arguments("a node met for the first time", NEW, answer("node-x", "c1", 7, ""), "healthy", ""),
-            arguments("a node that has seen a later epoch joins once it is promoted above it", NEW, answer("node-x", "", 9, "it has not adopted a view"), "healthy", "it has not adopted a view"),
-            arguments("a node of another cluster", KNOWN, answer("node-a", "c2", 7, ""), "other_cluster", "it belongs to cluster c2, this is c1"),
-            arguments("a disk of another shard group", NEW, answer("node-b", "c1", "sg1", 7, ""), "other_group", "its data directory belongs to shard group sg1, not to sg0"),
-            arguments("a wiped disk", KNOWN, answer("node-b", "c1", 7, ""), "other_node", "node node-b answers at its address, the cluster waits for node node-a"),
-            arguments("a node with data of its own", NEW, answer("node-x", "", 1, "this node holds collections of its own"), "not_joined", "this node holds collections of its own"),
-            arguments("a wrong key", KNOWN, new ProbeResult.Refused("wrong_key", "it refuses"), "wrong_key", "it refuses"),
-            arguments("only HTTP answers", KNOWN, new ProbeResult.HttpOnly("gRPC fails"), "grpc_unreachable", "gRPC fails"));
+            arguments("the member itself", KNOWN, answer("node-a", "c1", 7, ""), NodeState.HEALTHY, ""),
+            arguments("a node met for the first time", NEW, answer("node-x", "c1", 7, ""), NodeState.HEALTHY, ""),
+            arguments("a node that has seen a later epoch joins once it is promoted above it", NEW, answer("node-x", "", 9, "it has not adopted a view"), NodeState.HEALTHY, "it has not adopted a view"),
+            arguments("a node of another cluster", KNOWN, answer("node-a", "c2", 7, ""), NodeState.OTHER_CLUSTER, "it belongs to cluster c2, this is c1"),
+            arguments("a disk of another shard group", NEW, answer("node-b", "c1", "sg1", 7, ""), NodeState.OTHER_GROUP, "its data directory belongs to shard group sg1, not to sg0"),
+            arguments("a wiped disk", KNOWN, answer("node-b", "c1", 7, ""), NodeState.OTHER_NODE, "node node-b answers at its address, the cluster waits for node node-a"),
+            arguments("a node with data of its own", NEW, answer("node-x", "", 1, "this node holds collections of its own"), NodeState.NOT_JOINED, "this node holds collections of its own"),
+            arguments("a wrong key", KNOWN, new ProbeResult.Refused(NodeState.WRONG_KEY, "it refuses"), NodeState.WRONG_KEY, "it refuses"),
+            arguments("only HTTP answers", KNOWN, new ProbeResult.HttpOnly("gRPC fails"), NodeState.GRPC_UNREACHABLE, "gRPC fails"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void judges(String when, MemberImage member, ProbeResult result, String state, String reason) {
+    void judges(String when, MemberImage member, ProbeResult result, NodeState state, String reason) {
         NodeStatus status = NodeStatus.of(member, result, false, "c1", SG0, new Epoch(7));
         assertThat(status.state()).isEqualTo(state);
         assertThat(status.reason()).startsWith(reason);
@@ -46,8 +48,8 @@ class NodeStatusTest {
     @Test
     void silenceIsSuspectUntilTheBreakerOpens() {
         var silent = new ProbeResult.Silent("refused");
-        assertThat(NodeStatus.of(KNOWN, silent, false, "c1", SG0, new Epoch(7)).state()).isEqualTo("suspect");
-        assertThat(NodeStatus.of(KNOWN, silent, true, "c1", SG0, new Epoch(7)).state()).isEqualTo("unhealthy");
+        assertThat(NodeStatus.of(KNOWN, silent, false, "c1", SG0, new Epoch(7)).state()).isEqualTo(NodeState.SUSPECT);
+        assertThat(NodeStatus.of(KNOWN, silent, true, "c1", SG0, new Epoch(7)).state()).isEqualTo(NodeState.UNHEALTHY);
     }
 
     @Test
@@ -68,6 +70,6 @@ class NodeStatusTest {
 
     private static ProbeResult answer(String node, String cluster, String group, long seen, String trouble) {
         return new ProbeResult.Answered(new NodeReport(
-                new NodeId(node), "1", cluster, group, new Epoch(seen), Epoch.NONE, false, "primary", Lsn.NONE, Lsn.NONE, 0, 0, CopyState.WHOLE, Duration.ZERO, false, false, Duration.ZERO, false, trouble, null, null, Map.of(), 0, Epoch.NONE, false), "");
+                new NodeId(node), "1", cluster, group, new Epoch(seen), Epoch.NONE, false, Role.PRIMARY, Lsn.NONE, Lsn.NONE, 0, 0, CopyState.WHOLE, Duration.ZERO, false, false, Duration.ZERO, false, trouble, null, null, Map.of(), 0, Epoch.NONE, false), "");
     }
 }

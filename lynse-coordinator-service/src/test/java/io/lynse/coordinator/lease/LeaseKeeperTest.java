@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.coordinator.metadata.MemoryAuthority;
+import io.lynse.coordinator.status.CoordinatorRole;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
@@ -40,7 +41,7 @@ class LeaseKeeperTest {
         assertThat(metadata.commands()).containsExactly(
                 new Command.AnnounceCoordinator(holder("c1", "x"), "http://c1:1"), new Command.AcquireLease(holder("c1", "x"), LeaseEpoch.NONE, 0));
         assertThat(c1.leads()).contains(FIRST);
-        assertThat(c1.status().role()).isEqualTo("single");
+        assertThat(c1.status().role()).isEqualTo(CoordinatorRole.SINGLE);
         assertThat(c1.status().leader()).isNotNull().satisfies(leader -> {
             assertThat(leader.id()).isEqualTo("c1");
             assertThat(leader.uri()).isEqualTo("http://c1:1");
@@ -72,8 +73,8 @@ class LeaseKeeperTest {
     @Test
     void theSecondStandsByAndKnowsWhereTheLeaderIs() {
         looks(c1, c2, c1);
-        assertThat(c1.status().role()).isEqualTo("leader");
-        assertThat(c2.status().role()).isEqualTo("standby");
+        assertThat(c1.status().role()).isEqualTo(CoordinatorRole.LEADER);
+        assertThat(c2.status().role()).isEqualTo(CoordinatorRole.STANDBY);
         assertThat(c2.awaitLeader(Deadline.after(Duration.ZERO))).isNotNull().satisfies(leader -> {
             assertThat(leader.uri()).isEqualTo("http://c1:1");
             assertThat(leader.self()).isFalse();
@@ -116,7 +117,7 @@ class LeaseKeeperTest {
         assertThat(c2.leads()).contains(FIRST.next());
         assertThat(c1.leads()).isEmpty();
         looks(c1);
-        assertThat(c1.status().role()).isEqualTo("standby");
+        assertThat(c1.status().role()).isEqualTo(CoordinatorRole.STANDBY);
     }
 
     @Test
@@ -199,7 +200,7 @@ class LeaseKeeperTest {
         LeaseKeeper again = new LeaseKeeper(metadata, holder("c1", "again"), holder("c1", "x"), "http://c1:1", LeaseCore.Settings.DEFAULT, () -> now);
         looks(again);
         assertThat(again.leads()).contains(FIRST.next());
-        assertThat(again.status().role()).isEqualTo("single");
+        assertThat(again.status().role()).isEqualTo(CoordinatorRole.SINGLE);
         assertThat(metadata.image().coordinators()).containsOnlyKeys(holder("c1", "again"));
     }
 

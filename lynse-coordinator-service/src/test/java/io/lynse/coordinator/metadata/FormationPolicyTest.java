@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,7 +151,7 @@ class FormationPolicyTest {
     }
 
     private static Heard member(NodeAddress node, String clusterId) {
-        return new Heard(node, new OwnerState(new NodeId(node.host()), null, null, "", List.of(), null, 0, 0, 0, false, clusterId));
+        return new Heard(node, new OwnerState(new NodeId(node.host()), null, null, RaftRole.NONE, List.of(), null, 0, 0, 0, false, clusterId));
     }
 
     private static Heard owner(NodeAddress node, @Nullable String clusterId) {
@@ -158,6 +159,6 @@ class FormationPolicyTest {
     }
 
     private static OwnerState state(String id, @Nullable UUID group, @Nullable String clusterId, List<OwnerState.Owner> owners) {
-        return new OwnerState(new NodeId(id), group, clusterId, group == null ? "" : "follower", owners, null, 0, 0, 1, false, null);
+        return new OwnerState(new NodeId(id), group, clusterId, group == null ? RaftRole.NONE : RaftRole.FOLLOWER, owners, null, 0, 0, 1, false, null);
     }
 }

@@ -11,6 +11,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
@@ -92,7 +93,7 @@ class OwnersAuthorityTest {
             assertThat(authority.ownersHealth().rollback()).isNull();
             owner.tell(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(FIRST)).build());
             await().atMost(TIMEOUT).until(() -> authority.ownersHealth().rollback() != null);
-            assertThat(authority.ownersHealth().troubles()).anyMatch(trouble -> trouble.contains("back at version 2, while version 3 is known here") && trouble.contains(MetadataRecovery.COMMAND));
+            assertThat(authority.ownersHealth().troubles()).anyMatch(trouble -> trouble.code() == ProblemCode.METADATA_ROLLED_BACK && trouble.message().contains("back at version 2, while version 3 is known here") && trouble.message().contains(MetadataRecovery.COMMAND));
             for (ThrowingCallable request : List.<ThrowingCallable>of(
                     () -> authority.confirmed(Deadline.after(Duration.ofMinutes(1))),
                     () -> authority.propose(new Command.CreateDatabase("db"), Deadline.after(Duration.ofMinutes(1))))) {

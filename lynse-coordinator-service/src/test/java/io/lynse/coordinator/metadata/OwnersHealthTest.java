@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,7 @@ class OwnersHealthTest {
     void withoutAMajorityTheLastOneHearsNoLeader() {
         OwnersHealth health = health(List.of(A, B, C), owner(A, null, 7), silent(B), silent(C));
         assertThat(health.decides()).isFalse();
-        assertThat(health.troubles()).anyMatch(trouble -> trouble.contains("2 of 3"));
+        assertThat(health.troubles()).anyMatch(problem -> problem.code() == ProblemCode.METADATA_NO_QUORUM && problem.message().contains("2 of 3"));
         assertThat(health.undecided()).contains("http://a:1: it hears no leader", "http://b:1: b cannot be reached", "http://c:1", "go on", "2 of 3", "start those that are missing");
     }
 
@@ -114,7 +116,7 @@ class OwnersHealthTest {
         OwnersHealth health = health(List.of(A), owner(A, "a", 7, "a"));
         assertThat(health.replicated()).isFalse();
         assertThat(health.decides()).isTrue();
-        assertThat(health.troubles()).singleElement().asString().contains("http://a:1 alone", "its loss stops failover");
+        assertThat(health.troubles()).singleElement().matches(problem -> problem.code() == ProblemCode.METADATA_NOT_REPLICATED && problem.message().contains("http://a:1"));
     }
 
     private record Heard(NodeAddress node, @Nullable OwnerState state) {}
@@ -134,7 +136,7 @@ class OwnersHealthTest {
     }
 
     private static Heard wiped(NodeAddress node) {
-        return new Heard(node, new OwnerState(new NodeId("new-" + node.host()), null, null, "", List.of(), null, 0, 0, 1, false, null));
+        return new Heard(node, new OwnerState(new NodeId("new-" + node.host()), null, null, RaftRole.NONE, List.of(), null, 0, 0, 1, false, null));
     }
 
     private static Heard owner(NodeAddress node, @Nullable String leader, long applied) {
@@ -144,6 +146,6 @@ class OwnersHealthTest {
     private static Heard owner(NodeAddress node, @Nullable String leader, long applied, String... owners) {
         var all = List.of(owners).stream().map(id -> new OwnerState.Owner(new NodeId(id), id + ":10001")).toList();
         return new Heard(node, new OwnerState(
-                new NodeId(node.host()), GROUP, "one", "follower", all, leader == null ? null : new NodeId(leader), applied, applied, 1, false, null));
+                new NodeId(node.host()), GROUP, "one", RaftRole.FOLLOWER, all, leader == null ? null : new NodeId(leader), applied, applied, 1, false, null));
     }
 }

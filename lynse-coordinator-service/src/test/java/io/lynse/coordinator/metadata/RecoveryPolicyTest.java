@@ -17,6 +17,7 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import io.lynse.model.ShardGroupId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,7 +80,7 @@ class RecoveryPolicyTest {
     /** An owner that was taken out keeps what it had then. */
     @Test
     void anOldCopyCountsOnlyWhileTheOwnersAfterItMayStillHaveTheMetadata() {
-        var left = new OwnerState(new NodeId("b"), new UUID(7, 7), "one", "follower",
+        var left = new OwnerState(new NodeId("b"), new UUID(7, 7), "one", RaftRole.FOLLOWER,
                 List.of(new OwnerState.Owner(new NodeId("lost"), A.grpcAddress())), null, 9, 9, 1, true, null);
         var former = new Word(left, new Member(new Epoch(3), 0));
         assertThat(decide(empty("a", 3), former).problems()).isEmpty();
@@ -132,6 +133,6 @@ class RecoveryPolicyTest {
     }
 
     private static OwnerState state(String node, @Nullable UUID group, @Nullable String clusterId) {
-        return new OwnerState(new NodeId(node), group, clusterId, "", List.of(), null, 0, 0, 1, false, null);
+        return new OwnerState(new NodeId(node), group, clusterId, RaftRole.NONE, List.of(), null, 0, 0, 1, false, null);
     }
 }

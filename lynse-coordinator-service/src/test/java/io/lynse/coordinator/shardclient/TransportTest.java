@@ -9,6 +9,7 @@ import io.lynse.coordinator.shardclient.ProbeOutcome.Answered;
 import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.coordinator.shardclient.ProbeOutcome.NoAnswer;
 import io.lynse.coordinator.shardclient.ProbeOutcome.Refused;
+import io.lynse.coordinator.status.NodeState;
 import io.lynse.wire.v1.ProbeReply;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,7 @@ class TransportTest {
             arguments("nor is one whose port has just been opened", HTTP, none(Contact.MADE), true, HTTP),
             arguments("a dead node has no way at all", GRPC, none(Contact.REFUSED), false, GRPC),
             arguments("and comes back by the last one", HTTP, none(Contact.REFUSED), false, HTTP),
-            arguments("a wrong key is wrong by HTTP, too", GRPC, new Refused("wrong_key", "no"), true, GRPC));
+            arguments("a wrong key is wrong by HTTP, too", GRPC, new Refused(NodeState.WRONG_KEY, "no"), true, GRPC));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

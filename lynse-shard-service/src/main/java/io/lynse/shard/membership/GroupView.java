@@ -60,7 +60,7 @@ public record GroupView(
 
     /** The group as the metadata keeps it. @param self the primary, which knows its own id before the metadata has met it */
     public ShardGroupImage ledBy(MemberImage self) {
-        List<ReplicaImage> others = replicas.stream().map(replica -> new ReplicaImage(replica.member().image(), ReplicaState.named(replica.state()).orElse(ReplicaState.STALE))).toList();
+        List<ReplicaImage> others = replicas.stream().map(replica -> new ReplicaImage(replica.member().image(), replica.state())).toList();
         return new ShardGroupImage(group, self, primaryEpoch, version, others);
     }
 
@@ -88,5 +88,5 @@ public record GroupView(
     }
 
     /** @param state {@code active}, {@code stale} or {@code syncing} */
-    public record Replica(Member member, String state) {}
+    public record Replica(Member member, ReplicaState state) {}
 }

@@ -5,6 +5,7 @@ import io.lynse.error.LynseError.NotPrimary;
 import io.lynse.error.LynseError.StaleEpoch;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
+import io.lynse.model.Role;
 import io.lynse.shard.membership.Standing.Place;
 import org.jspecify.annotations.Nullable;
 

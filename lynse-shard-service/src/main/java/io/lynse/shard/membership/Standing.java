@@ -1,5 +1,6 @@
 package io.lynse.shard.membership;
 
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ public record Standing(@Nullable Place place, Epoch seen, Epoch led) {
 
         /** Whether that view shows this node with every acknowledged write: as the primary, or as an active replica. */
         public boolean isActive(NodeId self) {
-            return isPrimary(self) || view.replicas().stream().anyMatch(replica -> replica.member().is(uri, self) && replica.state().equals("active"));
+            return isPrimary(self) || view.replicas().stream().anyMatch(replica -> replica.member().is(uri, self) && replica.state() == ReplicaState.ACTIVE);
         }
     }
 }

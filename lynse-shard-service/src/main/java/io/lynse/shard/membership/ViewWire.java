@@ -1,6 +1,7 @@
 package io.lynse.shard.membership;
 
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
@@ -22,7 +23,7 @@ public final class ViewWire {
                 view.getMetaEpoch(),
                 view.getGroupVersion(),
                 member(view.getPrimary()),
-                view.getReplicasList().stream().map(replica -> new Replica(member(replica.getMember()), replica.getState())).toList(),
+                view.getReplicasList().stream().map(replica -> new Replica(member(replica.getMember()), ReplicaState.named(replica.getState()).orElse(ReplicaState.STALE))).toList(),
                 view.getCoordinatorUri(),
                 view.getOwnersList(),
                 new Durability(!view.getAsync(), Math.max(1, view.getMinActiveMembers())));
@@ -41,7 +42,7 @@ public final class ViewWire {
                 .setAsync(!view.durability().mirrors())
                 .setMinActiveMembers(view.durability().minActiveMembers());
         for (Replica replica : view.replicas()) {
-            out.addReplicasBuilder().setMember(message(replica.member())).setState(replica.state());
+            out.addReplicasBuilder().setMember(message(replica.member())).setState(replica.state().text());
         }
         return out.build();
     }

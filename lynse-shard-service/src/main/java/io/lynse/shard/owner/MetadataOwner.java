@@ -8,6 +8,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.NodeId;
+import io.lynse.model.RaftRole;
 import io.lynse.shard.owner.raft.Followers;
 import io.lynse.shard.owner.raft.OwnerLines;
 import io.lynse.shard.owner.raft.RaftInbound;
@@ -153,7 +154,7 @@ public final class MetadataOwner implements AutoCloseable {
     public void leaveLead(Duration within) {
         turn.go();
         OwnerReport now = describe();
-        if (!now.getRole().equals("leader")) return;
+        if (RaftRole.parse(now.getRole()) != RaftRole.LEADER) return;
         List<Owner> heirs = turn.heirs(now);
         if (heirs.isEmpty()) return;
         try {

@@ -3,13 +3,14 @@ package io.lynse.shard.replica;
 import io.lynse.engine.ReplicatedLog;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
+import io.lynse.model.Role;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.membership.Role;
 import io.lynse.shard.membership.Situation;
 import io.lynse.shard.membership.Standing;
 import io.lynse.shard.replication.Answer;
@@ -86,7 +87,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         if (refusal.isEmpty()) asks.seen(view); // another cluster's owners know another group by this one's name
         // Without a place where its set can be changed, a primary must count in nobody: it could never leave out whom it counts.
         boolean alone = view.owners().isEmpty();
-        GroupView shown = alone ? view.withReplicas(view.replicas().stream().filter(replica -> replica.state().equals("active")).toList()) : view;
+        GroupView shown = alone ? view.withReplicas(view.replicas().stream().filter(replica -> replica.state() == ReplicaState.ACTIVE).toList()) : view;
         on(new Event.ViewSeen(shown, uri));
         return refusal;
     }

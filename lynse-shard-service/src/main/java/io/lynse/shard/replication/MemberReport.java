@@ -3,7 +3,7 @@ package io.lynse.shard.replication;
 import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
-import io.lynse.shard.membership.Role;
+import io.lynse.model.Role;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,7 @@ import io.lynse.error.LynseError.NotPrimary;
 import io.lynse.error.LynseError.StaleEpoch;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
+import io.lynse.model.Role;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.GroupView.Member;
 import io.lynse.shard.membership.MembershipPolicy.FenceDecision;

@@ -3,6 +3,7 @@ package io.lynse.shard.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
@@ -95,6 +96,6 @@ class NodeMembershipIT {
 
     private static GroupView view(long epoch, long metaEpoch) {
         return new GroupView("c", SG0, new Epoch(epoch), metaEpoch, 3, new Member("http://me", ME),
-                List.of(new Replica(new Member("http://you", null), "stale")), "http://door");
+                List.of(new Replica(new Member("http://you", null), ReplicaState.STALE)), "http://door");
     }
 }

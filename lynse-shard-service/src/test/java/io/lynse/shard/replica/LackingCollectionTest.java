@@ -7,6 +7,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CopyState;
 import io.lynse.model.Epoch;
@@ -183,7 +184,7 @@ class LackingCollectionTest {
     }
 
     private static GroupView view(long epoch, MemberImage primary, MemberImage active) {
-        var replica = new GroupView.Replica(new GroupView.Member(active.uri(), active.nodeId()), "active");
+        var replica = new GroupView.Replica(new GroupView.Member(active.uri(), active.nodeId()), ReplicaState.ACTIVE);
         return new GroupView("cluster", GROUP, new Epoch(epoch), epoch, 1, new GroupView.Member(primary.uri(), primary.nodeId()), List.of(replica), "");
     }
 

@@ -3,6 +3,7 @@ package io.lynse.shard.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.Command;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.CopyState;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
@@ -82,7 +83,7 @@ class DamagedCopyTest extends OneMember {
     /** It answers only when it is spoken to, and would begin anew with the files. */
     @Test
     void whoTakesFilesIsSpokenToHoweverMuchIsWritten() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Damaged(F1, 1)));
         long told = 0;
         for (long entry = 1; entry <= 100; entry++) { // over 10 s
@@ -96,7 +97,7 @@ class DamagedCopyTest extends OneMember {
 
     @Test
     void whoSaysSoIsNotGreetedAnewAndWhoDoesNotIs() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Damaged(F1, 1)));
         for (int part = 0; part < 8; part++) {
             now += ReplicationSettings.DEFAULT.filesTimeout().dividedBy(4).toNanos();
@@ -109,7 +110,7 @@ class DamagedCopyTest extends OneMember {
 
     @Test
     void whoseMachineRefusesAConnectionWhileItTakesFilesIsGreetedAnewAtOnce() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Damaged(F1, 1)));
         on(a, new Event.ConnectionRefused(B));
         now += ReplicationSettings.DEFAULT.retry().toNanos();
@@ -118,7 +119,7 @@ class DamagedCopyTest extends OneMember {
 
     @Test
     void nothingThatItAcknowledgedCountsAnyMore() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)));
         on(a, from(B, new Ack(F1, 1, lsn(1), lsn(2), 0)));
@@ -129,13 +130,13 @@ class DamagedCopyTest extends OneMember {
 
     @Test
     void thePrimaryFillsItAsSoonAsItNeedNotWaitForIt() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         assertThat(on(a, from(B, new Damaged(F1, 1)))).containsExactly(new Effect.Send(B, new TakeFiles(F1, 1)));
     }
 
     @Test
     void theStreamGoesOnBehindTheFiles() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, from(B, new Damaged(F1, 1)));
         assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)))).containsExactly(new Effect.Send(B, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)));
         assertThat(on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)))).contains(new Effect.Ship(B, F1, 1, lsn(1)));
@@ -143,7 +144,7 @@ class DamagedCopyTest extends OneMember {
 
     @Test
     void aDamagedPrimaryServesOnAndFillsNobody() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         assertThat(on(a, DAMAGED)).containsExactly(new Effect.GiveUp(CopyState.DAMAGED, "a row was altered"));
         assertThat(on(a, write(1, W))).anyMatch(effect -> effect instanceof Effect.Append);
         assertThat(on(a, from(B, new Damaged(F1, 1)))).isEmpty();
@@ -155,14 +156,14 @@ class DamagedCopyTest extends OneMember {
     void fromALostCopyNothingIsServedAndNobodyLeads() {
         var a = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), Standing.NEW, MemberLog.Found.NOTHING, now);
         on(a, LOST);
-        on(a, new Event.ViewSeen(view(E1, 1, "active"), A.uri()));
+        on(a, new Event.ViewSeen(view(E1, 1, ReplicaState.ACTIVE), A.uri()));
         assertThat(a.leading()).isNull();
         assertThat(on(a, write(1, W))).singleElement().isInstanceOfSatisfying(Effect.Reply.class, reply -> assertThat(reply.answer()).isInstanceOf(Answer.Refused.class));
     }
 
     @Test
     void aPrimaryThatLosesItsCopyStepsDown() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, LOST);
         assertThat(a.leading()).isNull();
         assertThat(a.report(now).copy()).isEqualTo(CopyState.LOST);
@@ -170,7 +171,7 @@ class DamagedCopyTest extends OneMember {
 
     @Test
     void aPrimarySumsUpItsStateNowAndThenAndAsksTheOthers() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)));
         on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         now += ReplicationSettings.DEFAULT.checksumInterval().toNanos();

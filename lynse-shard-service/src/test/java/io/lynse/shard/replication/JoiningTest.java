@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
@@ -104,7 +105,7 @@ class JoiningTest {
 
     private static MemberCore primary() {
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), Standing.NEW, MemberLog.Found.NOTHING, 0);
-        var replica = new GroupView.Replica(new GroupView.Member(B.uri(), B.nodeId()), "stale");
+        var replica = new GroupView.Replica(new GroupView.Member(B.uri(), B.nodeId()), ReplicaState.STALE);
         core.on(new Event.ViewSeen(new GroupView("c", GROUP, FENCE.epoch(), 1, 1, new GroupView.Member(A.uri(), A.nodeId()), List.of(replica), "", List.of(), Durability.DEFAULT), A.uri()), 0);
         core.on(new Event.Received(B, new Report(FENCE, 1, EpochHistory.EMPTY, Lsn.NONE)), 0);
         return core;

@@ -32,7 +32,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aWriteIsAnsweredWhenItIsOnEveryCountedDiskAndApplied() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         assertThat(on(a, write(1, W))).contains(new Effect.Append(lsn(1), E1, W, new Text("x"), 1), new Effect.Force(lsn(1)));
         assertThat(on(a, new Event.Forced(lsn(1)))).noneMatch(effect -> effect instanceof Effect.Apply);
         reconcile(a, 1);
@@ -42,10 +42,10 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void rule1aPrimaryThatWasRestartedDoesNotLeadItsEpochAgain() {
-        MemberCore a = primary("active");
-        Standing kept = new Standing(new Standing.Place(view(E1, 1, "active"), A.uri()), E1, E1);
+        MemberCore a = primary(ReplicaState.ACTIVE);
+        Standing kept = new Standing(new Standing.Place(view(E1, 1, ReplicaState.ACTIVE), A.uri()), E1, E1);
         MemberCore restarted = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), kept, MemberLog.Found.NOTHING, now);
-        on(restarted, new Event.ViewSeen(view(E1, 5, "active"), A.uri()));
+        on(restarted, new Event.ViewSeen(view(E1, 5, ReplicaState.ACTIVE), A.uri()));
         assertThat(a.leading()).isNotNull();
         assertThat(restarted.leading()).isNull();
         assertThat(restarted.report(now).led()).isEqualTo(E1);
@@ -53,7 +53,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void rule2aMemberThatIsSlowIsWaitedForUntilTheMetadataHasLeftItOut() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         now += 2 * SECOND;
@@ -65,11 +65,11 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aReadThatWasUnderWayWhenANewerVersionWasShownIsRepeated() {
-        MemberCore a = primary("stale");
-        on(a, new Event.ViewSeen(view(E1, 2, "stale", 2, Durability.DEFAULT), A.uri()));
+        MemberCore a = primary(ReplicaState.STALE);
+        on(a, new Event.ViewSeen(view(E1, 2, ReplicaState.STALE, 2, Durability.DEFAULT), A.uri()));
         now += 2 * SECOND;
         assertThat(on(a, new Event.Tick())).contains(new Effect.ReadGroup());
-        on(a, new Event.ViewSeen(view(E1, 3, "stale", 3, Durability.DEFAULT), A.uri()));
+        on(a, new Event.ViewSeen(view(E1, 3, ReplicaState.STALE, 3, Durability.DEFAULT), A.uri()));
         on(a, new Event.GroupRead(group(2, ReplicaState.STALE)));
         now += 2 * SECOND;
         assertThat(on(a, new Event.Tick())).contains(new Effect.ReadGroup());
@@ -80,7 +80,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void rule3aLevelReplicaIsCountedBeforeItIsProposed() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         assertThat(on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)))).contains(new Effect.Send(B, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)));
         assertThat(on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)))).contains(new Effect.Propose(new Command.MarkActive(GROUP, B, E1, 1)));
         on(a, write(1, W));
@@ -89,24 +89,24 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aPrimaryIsAloneUntilAReplicaIsCounted() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         assertThat(a.leadsAlone()).isTrue();
         reconcile(a, 1);
         on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         assertThat(a.leadsAlone()).isFalse();
         assertThat(follower().leadsAlone()).isFalse();
-        assertThat(primary("active").leadsAlone()).isFalse();
+        assertThat(primary(ReplicaState.ACTIVE).leadsAlone()).isFalse();
     }
 
     /** Such replicas are never active: who stops would wait for nothing. */
     @Test
     void aPrimaryWhoseReplicasFollowInTheirOwnTimeIsNotAlone() {
-        assertThat(primary("async", Durability.ASYNC).leadsAlone()).isFalse();
+        assertThat(primary(ReplicaState.STALE, Durability.ASYNC).leadsAlone()).isFalse();
     }
 
     @Test
     void aMemberThatWaitsForAnEntryThatIsNoLongerInTheLogIsGreetedAnew() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         for (int i = 1; i <= 3; i++) on(a, write(i, new WriteId(0, i)));
         on(a, new Event.Forced(lsn(3)));
         reconcile(a, 1);
@@ -118,7 +118,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aWriteWithoutAnIdIsNeverTakenForAnother() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         for (int i = 1; i <= 2; i++) {
             assertThat(on(a, new Event.Write(i, F1, null, new Text("x"), 1, SECOND))).contains(new Effect.Append(lsn(i), E1, null, new Text("x"), 1));
         }
@@ -134,7 +134,7 @@ class MemberCoreTest extends OneMember {
                 return false;
             }
         }
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         on(a, new Event.Applied(lsn(1), W, new CameTooEarly()));
@@ -165,7 +165,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void rule6anotherNodeAtTheAddressOfAMemberIsNotHeard() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         reconcile(a, 1);
@@ -175,7 +175,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void rule7anAcknowledgementBeforeTheReportDoesNotCount() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         assertThat(on(a, from(B, new Ack(F1, 1, lsn(1), lsn(2), 0)))).isEmpty();
@@ -191,7 +191,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void rule9aRepeatedWriteWaitsForItsEntry() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         assertThat(on(a, write(2, W))).isEmpty();
         on(a, new Event.Forced(lsn(1)));
@@ -213,7 +213,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aPrimaryThatHearsOfALaterEpochLeavesItsWritesOpen() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         assertThat(on(a, from(B, new Fenced(F2)))).anyMatch(effect -> effect instanceof Effect.Reply(long request, Answer.Unknown _) && request == 1);
         assertThat(a.leading()).isNull();
@@ -230,7 +230,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void whereWritesWaitForNobodyTheyAreCommittedHereAndNobodyIsProposed() {
-        MemberCore a = primary("stale", Durability.ASYNC);
+        MemberCore a = primary(ReplicaState.STALE, Durability.ASYNC);
         reconcile(a, 1);
         assertThat(on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)))).noneMatch(effect -> effect instanceof Effect.Propose);
         assertThat(on(a, write(1, W))).noneMatch(effect -> effect instanceof Effect.Apply);
@@ -241,7 +241,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void whileItHandsOverItTakesNoNewWriteAndThenDoesAgain() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, new Event.HandOver(true));
         assertThat(a.report(now).handedOver()).isTrue();
         assertThat(on(a, write(1, W))).noneMatch(effect -> effect instanceof Effect.Append);
@@ -270,7 +270,7 @@ class MemberCoreTest extends OneMember {
     @Test
     void whatAnotherGroupSaysIsNotHeard() {
         var later = new Fence(new ShardGroupId("sg1"), E2);
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         assertThat(on(a, from(B, new Fenced(later)))).allMatch(effect -> effect instanceof Effect.Note);
         assertThat(a.report(now).leads()).isTrue();
         MemberCore b = follower();
@@ -280,7 +280,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aPrimaryWhoseDiskFailedRefusesToBeRead() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, new Event.DiskFailed("a force failed"));
         var read = new Event.Read(1, new Fence(GROUP, E1), Event.Consistency.DEFAULT, now + SECOND);
         assertThat(on(a, read)).containsExactly(new Effect.Reply(1, new Answer.Refused(new LynseError.NotPrimary(GROUP, "a force failed"))));
@@ -302,7 +302,7 @@ class MemberCoreTest extends OneMember {
         MemberCore b = follower();
         assertThat(on(b, unconfirmed("sg0"))).containsExactly(new Effect.Reply(1, new Answer.Readable(Lsn.NONE)));
         assertThat(on(b, unconfirmed("sg1"))).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.answer()).isInstanceOf(Answer.Refused.class));
-        on(b, new Event.ViewSeen(view(E1, 2, "stale"), B.uri()));
+        on(b, new Event.ViewSeen(view(E1, 2, ReplicaState.STALE), B.uri()));
         assertThat(on(b, unconfirmed("sg0"))).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.answer()).isInstanceOf(Answer.Refused.class));
     }
 
@@ -323,7 +323,7 @@ class MemberCoreTest extends OneMember {
     /** While nothing is written it owes no entry: only the read finds out that it is gone. */
     @Test
     void aStrongReadWaitsNoLongerForAMemberThatIsSilentOnceThatIsLeftOut() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         reconcile(a, 1);
         on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         assertThat(on(a, new Event.Read(7, F1, Event.Consistency.STRONG, now + 60 * SECOND))).contains(new Effect.Send(B, new StillPrimary(F1, 1, 1)));
@@ -340,7 +340,7 @@ class MemberCoreTest extends OneMember {
     /** Else the next write waits for it once more. The entry is on nobody's disk yet: the member has all that is committed. */
     @Test
     void whoIsLeftOutBecauseNobodyListensThereIsNotCountedUntilItIsHeardAgain() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         reconcile(a, 1);
         on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         on(a, write(1, W));
@@ -351,7 +351,7 @@ class MemberCoreTest extends OneMember {
 
     @Test
     void aCountedMemberThatLacksWhatIsCommittedIsLeftOutFirst() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         reconcile(a, 1);
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));

@@ -14,14 +14,14 @@ class MinActiveMembersTest extends OneMember {
 
     @Test
     void withTooFewMembersAWriteIsRefusedBeforeItIsAppended() {
-        MemberCore a = primary("stale", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.STALE, new Durability(true, 2));
         assertThat(on(a, write(1, W))).hasSize(1).first().isInstanceOfSatisfying(Effect.Reply.class, reply ->
                 assertThat(reply.answer()).isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class)));
     }
 
     @Test
     void belowTheMinimumASlowMemberIsWaitedFor() {
-        MemberCore a = primary("active", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         now += 2 * SECOND;
@@ -31,7 +31,7 @@ class MinActiveMembersTest extends OneMember {
     /** Else whoever writes learns nothing but that it took too long, and may find the write done later. */
     @Test
     void whileASlowMemberIsWaitedForNothingMoreIsAppended() {
-        MemberCore a = primary("active", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
         reconcile(a, 1);
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
@@ -44,7 +44,7 @@ class MinActiveMembersTest extends OneMember {
 
     @Test
     void norIsItFromTheMomentThatAMembersMachineRefusesAConnection() {
-        MemberCore a = primary("active", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
         reconcile(a, 1);
         on(a, from(B, new ReplicationMessage.Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         on(a, new Event.ConnectionRefused(B));
@@ -55,7 +55,7 @@ class MinActiveMembersTest extends OneMember {
 
     @Test
     void norIsItWhereAMemberWentWhileNothingWasWritten() {
-        MemberCore a = primary("active", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
         reconcile(a, 1);
         on(a, from(B, new ReplicationMessage.Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         now += 3 * SECOND;
@@ -66,49 +66,49 @@ class MinActiveMembersTest extends OneMember {
     /** An operator has writes go on without a replica that is lost. */
     @Test
     void aLowerMinimumHoldsForTheWriteThatWaitsForASlowMember() {
-        MemberCore a = primary("active", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         now += 2 * SECOND;
-        on(a, new Event.ViewSeen(view(E1, 2, "active"), A.uri()));
+        on(a, new Event.ViewSeen(view(E1, 2, ReplicaState.ACTIVE), A.uri()));
         assertThat(on(a, new Event.Tick())).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E1, 1)));
         assertThat(on(a, new Event.GroupRead(group(2, ReplicaState.STALE)))).contains(new Effect.Apply(lsn(1)));
     }
 
     @Test
     void aLowerMinimumCommitsWhatWaitsForMoreMembersThanThereAre() {
-        MemberCore a = primary("active", new Durability(true, 2));
+        MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
         on(a, write(1, W));
         on(a, new Event.Forced(lsn(1)));
         assertThat(on(a, new Event.GroupRead(group(2, ReplicaState.STALE)))).noneMatch(effect -> effect instanceof Effect.Apply);
-        assertThat(on(a, new Event.ViewSeen(view(E1, 2, "stale", 2, Durability.DEFAULT), A.uri()))).contains(new Effect.Apply(lsn(1)));
+        assertThat(on(a, new Event.ViewSeen(view(E1, 2, ReplicaState.STALE, 2, Durability.DEFAULT), A.uri()))).contains(new Effect.Apply(lsn(1)));
     }
 
     @Test
     void aHigherMinimumHoldsForTheWriteThatWaitsAndForNewOnes() {
-        MemberCore a = primary("stale");
+        MemberCore a = primary(ReplicaState.STALE);
         on(a, write(1, W));
-        on(a, new Event.ViewSeen(view(E1, 2, "stale", 1, new Durability(true, 2)), A.uri()));
+        on(a, new Event.ViewSeen(view(E1, 2, ReplicaState.STALE, 1, new Durability(true, 2)), A.uri()));
         assertThat(on(a, new Event.Forced(lsn(1)))).noneMatch(effect -> effect instanceof Effect.Apply);
         assertThat(on(a, write(2, new WriteId(2, 2)))).noneMatch(effect -> effect instanceof Effect.Append);
     }
 
     @Test
     void anOlderViewDoesNotBringItsMinimumBack() {
-        MemberCore a = primary("stale");
-        on(a, new Event.ViewSeen(view(E1, 3, "stale", 2, new Durability(true, 2)), A.uri()));
-        assertThat(on(a, new Event.ViewSeen(view(E1, 2, "stale", 1, Durability.DEFAULT), A.uri()))).isEmpty();
+        MemberCore a = primary(ReplicaState.STALE);
+        on(a, new Event.ViewSeen(view(E1, 3, ReplicaState.STALE, 2, new Durability(true, 2)), A.uri()));
+        assertThat(on(a, new Event.ViewSeen(view(E1, 2, ReplicaState.STALE, 1, Durability.DEFAULT), A.uri()))).isEmpty();
         assertThat(on(a, write(1, W))).noneMatch(effect -> effect instanceof Effect.Append);
     }
 
     /** The metadata refuses what was asked on the version before. Asked again it would leave fewer than a write needs. */
     @Test
     void aHigherMinimumEndsWhatWasAskedAboutASlowMember() {
-        MemberCore a = primary("active");
+        MemberCore a = primary(ReplicaState.ACTIVE);
         on(a, write(1, W));
         now += 2 * SECOND;
         assertThat(on(a, new Event.Tick())).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E1, 1)));
-        on(a, new Event.ViewSeen(view(E1, 2, "active", 2, new Durability(true, 2)), A.uri()));
+        on(a, new Event.ViewSeen(view(E1, 2, ReplicaState.ACTIVE, 2, new Durability(true, 2)), A.uri()));
         on(a, new Event.GroupRead(group(2, ReplicaState.ACTIVE)));
         now += 2 * SECOND;
         assertThat(on(a, new Event.Tick())).noneMatch(effect -> effect instanceof Effect.Propose);

@@ -49,7 +49,7 @@ class OlderCopyTest {
 
     @Test
     void aPrimaryThatLacksWhatAnActiveMemberHasAppliedLeadsNoMoreAndLeavesThatCopyAlone() {
-        MemberCore a = restored("active");
+        MemberCore a = restored(ReplicaState.ACTIVE);
         assertThat(on(a, better(1))).singleElement().isInstanceOfSatisfying(Effect.GiveUp.class, given -> assertThat(given.state()).isEqualTo(CopyState.LOST));
         assertThat(a.report(now).leads()).isFalse();
         assertThat(a.report(now).copy()).as("never promoted again, also while the other one is away").isEqualTo(CopyState.LOST);
@@ -58,7 +58,7 @@ class OlderCopyTest {
 
     @Test
     void whoWasMarkedStaleWhileItWasAwayIsMadeActiveFirst() {
-        MemberCore a = restored("active");
+        MemberCore a = restored(ReplicaState.ACTIVE);
         assertThat(on(a, new Event.ConnectionRefused(B))).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E2, 1, lsn(2))));
         assertThat(on(a, new Event.GroupRead(group(2, ReplicaState.STALE)))).isEmpty();
         assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2)));
@@ -73,7 +73,7 @@ class OlderCopyTest {
     /** C was level with A, and lacks the same. If it were chosen, what only B has would be gone. */
     @Test
     void whoFollowedTheOlderCopyIsLeftOutBeforeItIsGivenUp() {
-        MemberCore a = restored("active", replica(C, "stale"));
+        MemberCore a = restored(ReplicaState.ACTIVE, replica(C, ReplicaState.STALE));
         on(a, new Event.Received(C, new Report(F2, 2, new EpochHistory(List.of(new EpochEnd(E1, lsn(2)))), lsn(2))));
         assertThat(on(a, new Event.Received(C, new Ack(F2, 2, lsn(2), lsn(3), 0)))).contains(new Effect.Propose(new Command.MarkActive(GROUP, C, E2, 1)));
         on(a, new Event.GroupRead(group(2, ReplicaState.ACTIVE, new ReplicaImage(C, ReplicaState.ACTIVE))));
@@ -96,36 +96,36 @@ class OlderCopyTest {
 
     @Test
     void afterAForcedPromotionWhatTheOthersHaveAppliedIsGivenUp() {
-        assertThat(on(restored("stale"), better(1))).containsExactly(new Effect.Send(B, new TakeFiles(F2, 1)));
+        assertThat(on(restored(ReplicaState.STALE), better(1))).containsExactly(new Effect.Send(B, new TakeFiles(F2, 1)));
     }
 
     /** It never had LSN 2, which this primary knew to be committed: B is the one that was put back, to before a forced promotion. */
     @Test
     void aMemberWithAnotherHistoryIsFilledAnew() {
         var found = new EpochHistory(List.of(new EpochEnd(E1, lsn(1)), new EpochEnd(E2, lsn(2))));
-        MemberCore a = promoted(found, E2, new Epoch(3), "active");
+        MemberCore a = promoted(found, E2, new Epoch(3), ReplicaState.ACTIVE);
         var fence = new Fence(GROUP, new Epoch(3));
         var before = new EpochHistory(List.of(new EpochEnd(E1, lsn(5))));
         assertThat(on(a, new Event.Received(B, new Report(fence, 1, before, lsn(5))))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, B, new Epoch(3), 1, lsn(2))));
     }
 
-    private MemberCore restored(String stateOfB, GroupView.Replica... others) {
+    private MemberCore restored(ReplicaState stateOfB, GroupView.Replica... others) {
         return promoted(new EpochHistory(List.of(new EpochEnd(E1, lsn(2)))), E1, E2, stateOfB, others);
     }
 
     /** @param history of A's log; all of it is applied */
-    private MemberCore promoted(EpochHistory history, Epoch led, Epoch next, String stateOfB, GroupView.Replica... others) {
+    private MemberCore promoted(EpochHistory history, Epoch led, Epoch next, ReplicaState stateOfB, GroupView.Replica... others) {
         var found = new MemberLog.Found(lsn(1), history, history.last(), Map.of(), Map.of());
-        var standing = new Standing(new Standing.Place(view(led, 1, "active"), A.uri()), led, led);
+        var standing = new Standing(new Standing.Place(view(led, 1, ReplicaState.ACTIVE), A.uri()), led, led);
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), standing, found, now);
-        on(core, new Event.ViewSeen(view(led, 1, "active"), A.uri())); // the probe on which the promotion is decided
+        on(core, new Event.ViewSeen(view(led, 1, ReplicaState.ACTIVE), A.uri())); // the probe on which the promotion is decided
         assertThat(on(core, new Event.ViewSeen(view(next, 2, stateOfB, others), A.uri()))).contains(new Effect.Send(B, new Hello(new Fence(GROUP, next), 1, B)));
         return core;
     }
 
     /** B was away and is stale; LSN 3 is another one now, and acknowledged. */
     private MemberCore wroteAlone() {
-        MemberCore a = restored("active");
+        MemberCore a = restored(ReplicaState.ACTIVE);
         on(a, new Event.ConnectionRefused(B));
         on(a, new Event.GroupRead(group(2, ReplicaState.STALE)));
         on(a, write());
@@ -147,7 +147,7 @@ class OlderCopyTest {
         return effects;
     }
 
-    private static GroupView view(Epoch epoch, long metaEpoch, String stateOfB, GroupView.Replica... others) {
+    private static GroupView view(Epoch epoch, long metaEpoch, ReplicaState stateOfB, GroupView.Replica... others) {
         var replicas = new ArrayList<>(List.of(replica(B, stateOfB)));
         replicas.addAll(List.of(others));
         return new GroupView(
@@ -155,7 +155,7 @@ class OlderCopyTest {
                 replicas, "", List.of(), Durability.DEFAULT);
     }
 
-    private static GroupView.Replica replica(MemberImage member, String state) {
+    private static GroupView.Replica replica(MemberImage member, ReplicaState state) {
         return new GroupView.Replica(new GroupView.Member(member.uri(), member.nodeId()), state);
     }
 

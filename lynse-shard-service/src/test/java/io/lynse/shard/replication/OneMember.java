@@ -49,11 +49,11 @@ abstract class OneMember {
         return effects;
     }
 
-    MemberCore primary(String stateOfB) {
+    MemberCore primary(ReplicaState stateOfB) {
         return primary(stateOfB, Durability.DEFAULT);
     }
 
-    MemberCore primary(String stateOfB, Durability durability) {
+    MemberCore primary(ReplicaState stateOfB, Durability durability) {
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), Standing.NEW, MemberLog.Found.NOTHING, now);
         assertThat(on(core, new Event.ViewSeen(view(E1, 1, stateOfB, 1, durability), A.uri()))).contains(new Effect.Send(B, new Hello(F1, 1, B)));
         return core;
@@ -62,7 +62,7 @@ abstract class OneMember {
     /** B, on a running stream of A. */
     MemberCore follower() {
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("b"), Standing.NEW, MemberLog.Found.NOTHING, now);
-        on(core, new Event.ViewSeen(view(E1, 1, "active"), B.uri()));
+        on(core, new Event.ViewSeen(view(E1, 1, ReplicaState.ACTIVE), B.uri()));
         on(core, from(A, new Hello(F1, 1, B)));
         assertThat(on(core, from(A, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)))).contains(new Effect.Send(A, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         return core;
@@ -88,11 +88,11 @@ abstract class OneMember {
         return new Frame(F1, 1, lsn(lsn), E1, 0, true, new WriteId(9, lsn), new Text("x"), Lsn.NONE);
     }
 
-    static GroupView view(Epoch epoch, long metaEpoch, String stateOfB) {
+    static GroupView view(Epoch epoch, long metaEpoch, ReplicaState stateOfB) {
         return view(epoch, metaEpoch, stateOfB, 1, Durability.DEFAULT);
     }
 
-    static GroupView view(Epoch epoch, long metaEpoch, String stateOfB, long version, Durability durability) {
+    static GroupView view(Epoch epoch, long metaEpoch, ReplicaState stateOfB, long version, Durability durability) {
         return new GroupView(
                 "c", GROUP, epoch, metaEpoch, version, new GroupView.Member(A.uri(), A.nodeId()),
                 List.of(new GroupView.Replica(new GroupView.Member(B.uri(), B.nodeId()), stateOfB)), "", List.of(), durability);

@@ -123,7 +123,7 @@ final class PrimaryBugs {
             shift.put(node.address, shifted + 1);
             var replicas = new ArrayList<ReplicaImage>();
             for (GroupView.Replica replica : view.replicas()) {
-                replicas.add(new ReplicaImage(new MemberImage(replica.member().uri(), replica.member().nodeId()), ReplicaState.named(replica.state()).orElseThrow()));
+                replicas.add(new ReplicaImage(new MemberImage(replica.member().uri(), replica.member().nodeId()), replica.state()));
             }
             return List.of(new Event.GroupRead(new ShardGroupImage(view.group(), node.identity(), view.primaryEpoch(), version + shifted + 1, replicas)));
         }
@@ -149,8 +149,8 @@ final class PrimaryBugs {
             if (!view.primary().is(uri, node.disk.node) || view.primaryEpoch().equals(place.view().primaryEpoch())) return List.of(event);
             var replicas = new ArrayList<GroupView.Replica>();
             for (GroupView.Replica replica : view.replicas()) {
-                boolean wasActive = place.view().replicas().stream().anyMatch(before -> before.member().equals(replica.member()) && before.state().equals("active"));
-                replicas.add(new GroupView.Replica(replica.member(), wasActive ? "active" : "stale"));
+                boolean wasActive = place.view().replicas().stream().anyMatch(before -> before.member().equals(replica.member()) && before.state() == ReplicaState.ACTIVE);
+                replicas.add(new GroupView.Replica(replica.member(), wasActive ? ReplicaState.ACTIVE : ReplicaState.STALE));
             }
             return List.of(new Event.ViewSeen(
                     view.withReplicas(replicas), uri));

@@ -1,4 +1,4 @@
-package io.lynse.shard.membership;
+package io.lynse.model;
 
 import java.util.Locale;
 
@@ -9,6 +9,14 @@ public enum Role {
     /** Its view names it as the primary, whether or not it may write already. */
     PRIMARY,
     REPLICA;
+
+    /** Parses the role in a probe response. An unknown name gives {@link #REPLICA}, which implies no right to write. */
+    public static Role parse(String text) {
+        for (Role role : values()) {
+            if (role.text().equals(text)) return role;
+        }
+        return REPLICA;
+    }
 
     /** As probes and metrics name it. */
     public String text() {

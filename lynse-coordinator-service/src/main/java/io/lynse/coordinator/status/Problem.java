@@ -1,0 +1,15 @@
+package io.lynse.coordinator.status;
+
+/**
+ * Something that is wrong with the cluster.
+ *
+ * @param code the stable identifier that programs and tests compare
+ * @param message the explanation for an operator; its wording may change between releases
+ */
+public record Problem(ProblemCode code, String message) {
+
+    @Override
+    public String toString() {
+        return code + ": " + message;
+    }
+}
