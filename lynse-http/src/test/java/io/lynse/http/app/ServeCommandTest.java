@@ -109,6 +109,13 @@ class ServeCommandTest {
     }
 
     @Test
+    void ignoresAShardOnlyKeyInASharedFile() throws IOException {
+        Path file = Files.writeString(folder.resolve("shared.ini"), "port = 4\nadopt_copy = true\n");
+        var command = run(List.of("--config", file.toString()), Map.of()).command();
+        assertThat(command.properties).containsEntry("server.port", 4).doesNotContainKey("lynse.adopt-copy");
+    }
+
+    @Test
     void readsIniFiles() throws IOException {
         Path file = Files.writeString(folder.resolve("a.ini"), """
                 ; a comment
