@@ -1,7 +1,10 @@
-package io.lynse.storage.log;
+package io.lynse.bench;
 
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
+import io.lynse.storage.log.LogSettings;
+import io.lynse.storage.log.RetentionLimits;
+import io.lynse.storage.log.WriteAheadLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
