@@ -2,7 +2,6 @@ package io.lynse.http;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.backend.Backend;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
