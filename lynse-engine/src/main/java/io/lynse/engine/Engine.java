@@ -1,9 +1,10 @@
 package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.engine.index.hnsw.GraphTally;
 import io.lynse.engine.index.hnsw.IndexFigures;
 import io.lynse.engine.index.hnsw.IndexState;
@@ -24,14 +25,21 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.storage.NodeCopy;
+import io.lynse.storage.StorageSettings;
+import io.lynse.storage.Store;
 import io.lynse.storage.apply.CommitRule;
-import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.apply.ReplicatedLog;
+import io.lynse.storage.dedup.WriteMemory;
 import io.lynse.storage.directory.EngineOpenException;
 import io.lynse.storage.directory.GivenUp;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogSettings;
+import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.IncomingCopy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,14 +57,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Engine implements AutoCloseable {
 
-    private final DataDirectory directory;
+    private final EngineResources resources;
+    private final boolean ownsResources;
     private final NodeCopy copy;
     private final EngineHealth health;
 
-    private Engine(OpenedDirectory opened) {
-        directory = opened.directory();
-        copy = new NodeCopy(opened);
-        health = new EngineHealth(copy);
+    private Engine(EngineSettings settings, StorageSettings storage, FoldObserver observer, EngineResources resources, boolean ownsResources) {
+        this.resources = resources;
+        this.ownsResources = ownsResources;
+        copy = NodeCopy.open(storage, new VectorFormat(settings, resources, observer), resources.storage);
+        health = new EngineHealth(copy, resources);
     }
 
     /**
@@ -66,6 +76,15 @@ public final class Engine implements AutoCloseable {
      */
     public static Engine open(EngineSettings settings) {
         return open(settings, FoldObserver.NONE);
+    }
+
+    /**
+     * Opens an engine that shares thread pools and memory budgets with others. Closing the engine leaves them running.
+     * {@link #open(EngineSettings)} creates private ones instead.
+     */
+    public static Engine open(EngineSettings settings, EngineResources resources) {
+        StorageSettings storage = settings.storage(LogSettings.DEFAULT, DiskSpace.of(settings.directory()));
+        return new Engine(settings, storage, FoldObserver.NONE, resources, false);
     }
 
     /** @param observer holds folds up in a test */
@@ -79,20 +98,31 @@ public final class Engine implements AutoCloseable {
 
     /** @param space a test fills the disk there */
     static Engine open(EngineSettings settings, LogSettings logSettings, FoldObserver observer, DiskSpace space) {
-        return new Engine(OpenedDirectory.open(new OpenedDirectory.Ways(settings, logSettings, observer, space)));
+        var resources = new EngineResources(settings, observer);
+        try {
+            return new Engine(settings, settings.storage(logSettings, space), observer, resources, true);
+        } catch (RuntimeException failure) {
+            resources.close();
+            throw failure;
+        }
     }
 
     /** Why this node's copy serves nothing, and what to do, for people; null: it is sound. Then every other call fails with Unavailable. */
     public @Nullable String quarantine() {
-        return copy.opened().quarantine();
+        return copy.quarantineReason();
     }
 
     private Store store() {
         return copy.served();
     }
 
-    private @Nullable Store storeIfAny() {
-        return copy.opened().store();
+    private VectorDataset dataset() {
+        return store().dataset(VectorDataset.class);
+    }
+
+    /** Returns the storage below this engine: all that replication needs. */
+    public NodeCopy storage() {
+        return copy;
     }
 
     public EngineHealth health() {
@@ -100,11 +130,11 @@ public final class Engine implements AutoCloseable {
     }
 
     public NodeId nodeId() {
-        return directory.nodeId();
+        return copy.nodeId();
     }
 
     public Path directory() {
-        return directory.path();
+        return copy.directory();
     }
 
     /**
@@ -124,34 +154,27 @@ public final class Engine implements AutoCloseable {
         } catch (LynseException inQuarantine) {
             return CompletableFuture.failedFuture(inQuarantine);
         }
-        return store.pipeline.submit(epoch, entry);
+        return store.submit(epoch, entry);
     }
 
     /** As above, of bytes that nobody has read yet. */
     public CompletableFuture<Applied> submit(Epoch epoch, int type, int version, ByteBuffer payload) {
-        return submit(epoch, ParsedEntry.of(type, version, payload));
+        return submit(epoch, EntryDecoder.parse(type, version, payload));
     }
 
     /** Whether a request with this write id came before and is remembered: {@link #submit} would then append nothing. */
     public boolean knows(RequestId request) {
-        return store().pipeline.knows(WriteId.of(ByteString.copyFrom(request.writeId())));
+        return store().isDuplicate(WriteId.of(ByteString.copyFrom(request.writeId())));
     }
 
     /** What replication needs of the log. */
     public ReplicatedLog log() {
-        return store().replicatedLog;
+        return copy.log();
     }
 
     /** Of the last appended entry. */
     public Lsn lastLsn() {
-        Store store = storeIfAny();
-        return store == null ? Lsn.NONE : store.wal.lastLsn();
-    }
-
-    /** Before a close: whoever waits for room on a full disk gives up, and what is half written with him. */
-    public void waitForRoomNoLonger() {
-        Store store = storeIfAny();
-        if (store != null) store.wal.waitForRoomNoLonger();
+        return copy.lastLsn();
     }
 
     /** Whether a write that may have been taken behind that LSN would be known again, and not done twice, if it came now. */
@@ -161,14 +184,12 @@ public final class Engine implements AutoCloseable {
 
     /** Of the last applied entry. */
     public Lsn appliedLsn() {
-        Store store = storeIfAny();
-        return store == null ? Lsn.NONE : store.applier.state().lsn();
+        return copy.appliedLsn();
     }
 
     /** Clock of the largest order stamp ever applied; a hybrid clock must be ahead of it. 0: none. */
     public long largestStamp() {
-        Store store = storeIfAny();
-        return store == null ? 0 : store.applier.state().largestStamp();
+        return copy.largestStamp();
     }
 
     /**
@@ -176,17 +197,17 @@ public final class Engine implements AutoCloseable {
      * @return completes when they were, and are what was written; never if they are not, see {@link EngineHealth#damagedCollections}, or if this is closed
      */
     public CompletableFuture<Void> readAgain() {
-        return store().scrubber.readAgain();
+        return copy.requestScrub();
     }
 
     /** Of the collections here; 0: there are none, or this copy is lost. */
     public long largestCollectionId() {
-        Store store = storeIfAny();
-        return store == null ? 0 : store.applier.state().catalog().collections().stream().mapToLong(info -> info.id().value()).max().orElse(0);
+        Store store = copy.storeIfOpen();
+        return store == null ? 0 : store.dataset(VectorDataset.class).catalog().collections().stream().mapToLong(info -> info.id().value()).max().orElse(0);
     }
 
     public Catalog catalog() {
-        return store().applier.state().catalog();
+        return dataset().catalog();
     }
 
     /**
@@ -199,7 +220,7 @@ public final class Engine implements AutoCloseable {
 
     /** @param memory counts what the answer takes */
     public Hits search(CollectionId id, Query query, RequestMemory memory, Deadline deadline) {
-        return store().reads.search(id, query, memory, deadline);
+        return dataset().reads.search(id, query, memory, deadline);
     }
 
     /** As below, within no bounds. */
@@ -215,7 +236,7 @@ public final class Engine implements AutoCloseable {
      *         DeadlineExceeded
      */
     public List<Hits> batchSearch(CollectionId id, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
-        return store().reads.batchSearch(id, queries, options, memory, deadline);
+        return dataset().reads.batchSearch(id, queries, options, memory, deadline);
     }
 
     /**
@@ -235,22 +256,22 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException as above; PayloadTooLarge, Overloaded when they do not fit into it; of a filter also InvalidArgument, DeadlineExceeded
      */
     public Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Deadline deadline) {
-        return store().reads.read(id, selection, withVectors, withFields, memory, deadline);
+        return dataset().reads.read(id, selection, withVectors, withFields, memory, deadline);
     }
 
     /** Whether the collection has the row, tombstoned or not. Blocks. */
     public boolean hasRow(CollectionId id, RowId row) {
-        return store().reads.hasRow(id, row);
+        return dataset().reads.hasRow(id, row);
     }
 
     /** Counts; {@code withFieldNames} reads every row. Blocks. */
     public CollectionStats stats(CollectionId id, boolean withFieldNames) {
-        return store().reads.stats(id, withFieldNames);
+        return dataset().reads.stats(id, withFieldNames);
     }
 
     /** What the next exact search of the collection reads. Asks for the copies that it would use. Blocks. */
     public ScanCost scanCost(CollectionId id) {
-        return store().reads.scanCost(id);
+        return dataset().reads.scanCost(id);
     }
 
     /**
@@ -258,7 +279,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound; Unavailable
      */
     public IndexState indexState(CollectionId id) {
-        return store().collections.get(id).indexState();
+        return dataset().collections.get(id).indexState();
     }
 
     /**
@@ -267,7 +288,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound; Unavailable
      */
     public CompletableFuture<IndexState> indexBuilt(CollectionId id) {
-        return store().collections.get(id).indexBuilt();
+        return dataset().collections.get(id).indexBuilt();
     }
 
     /**
@@ -275,17 +296,17 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound; Unavailable
      */
     public IndexFigures indexFigures(CollectionId id) {
-        return store().reads.indexFigures(id);
+        return dataset().reads.indexFigures(id);
     }
 
     /** What was built on this node since its start, and how far the build is that runs. */
     public GraphTally.Counts indexBuilds() {
-        return store().builds.counts();
+        return resources.graphBuilds.counts();
     }
 
     /** Bytes of heap that the build of one graph may take. */
     public long indexHeapMax() {
-        return store().builds.heapMax();
+        return resources.graphBuilds.heapMax();
     }
 
     /**
@@ -293,7 +314,7 @@ public final class Engine implements AutoCloseable {
      * @return the last LSN that is covered
      */
     public Lsn checkpoint() {
-        return store().checkpoints.pinned();
+        return store().pinCheckpoint();
     }
 
     /**
@@ -318,7 +339,7 @@ public final class Engine implements AutoCloseable {
 
     /** Why this node does not count on its copy any more; null: it does. Kept over restarts, until {@link #install}. */
     public @Nullable GivenUp givenUp() {
-        return copy.opened().givenUp();
+        return copy.abandonment();
     }
 
     /** Keeps that in mind, durably when it returns. What is here stays as it is, is served as before, and its log is not trimmed. */
@@ -343,20 +364,24 @@ public final class Engine implements AutoCloseable {
     /** Applies what was submitted, takes a checkpoint and closes every file. Reads under way keep what they use until they end. */
     @Override
     public void close() {
-        copy.close();
+        try {
+            copy.close();
+        } finally {
+            if (ownsResources) resources.close();
+        }
     }
 
     /** Brings every row to Lucene that is applied by now, without forcing anything to disk. */
     void fold() {
-        store().collections.all().forEach(Collection::fold);
+        dataset().collections.all().forEach(Collection::fold);
     }
 
     /** Asks for a fold in the background. */
     void foldSoon(CollectionId id) {
-        store().collections.get(id).foldSoon();
+        dataset().collections.get(id).foldSoon();
     }
 
     SegmentCopies copies() {
-        return store().copies;
+        return resources.quantizedVectors;
     }
 }

@@ -2,17 +2,18 @@ package io.lynse.engine;
 
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.storage.NodeCopy;
+import io.lynse.storage.Store;
 import io.lynse.storage.disk.DiskGuard;
 import io.lynse.storage.disk.DiskLevel;
+import io.lynse.storage.integrity.Scrubbed;
 import io.lynse.storage.log.Kept;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,23 +23,22 @@ import org.jspecify.annotations.Nullable;
 public final class EngineHealth {
 
     private final NodeCopy copy;
+    private final EngineResources resources;
 
-    EngineHealth(NodeCopy copy) {
+    EngineHealth(NodeCopy copy, EngineResources resources) {
         this.copy = copy;
+        this.resources = resources;
     }
 
     /** Why nothing is written any more, or not to some collection, until this process is started again. For people; null: all is well. */
     public @Nullable String trouble() {
-        Store store = storeIfAny();
-        if (store == null) return copy.opened().quarantine();
-        String stopped = store.applying.failure();
-        return stopped != null ? stopped : store.collections.starved();
+        return copy.writeFailure();
     }
 
     /** Whether code is being compiled in spare time, or waits for some; see {@link EngineSettings#warmUp}. */
     public boolean isWarmingUp() {
-        Store store = storeIfAny();
-        return store != null && (store.warmUp.isRunning() || store.copies.isWarmingUp());
+        VectorDataset dataset = datasetIfOpen();
+        return dataset != null && dataset.isWarmingUp();
     }
 
     /**
@@ -46,25 +46,25 @@ public final class EngineHealth {
      * @throws LynseException Unavailable, in quarantine
      */
     public DiskGuard disk() {
-        return copy.served().disk;
+        return copy.served().diskGuard();
     }
 
     /** Whether writes are refused for want of room. */
     public boolean isFull() {
-        Store store = storeIfAny();
-        return store != null && store.disk.level() == DiskLevel.FULL;
+        Store store = copy.storeIfOpen();
+        return store != null && store.diskGuard().level() == DiskLevel.FULL;
     }
 
     /** Whether the log waits for room on a full disk. */
     public boolean isStalled() {
-        Store store = storeIfAny();
-        return store != null && store.wal.isStalled();
+        Store store = copy.storeIfOpen();
+        return store != null && store.isLogStalled();
     }
 
     /** For how long the disk has kept the log waiting by now, for a force or for room; zero: it does not. */
     public Duration diskSilence() {
-        Store store = storeIfAny();
-        return store == null ? Duration.ZERO : store.wal.diskSilence();
+        Store store = copy.storeIfOpen();
+        return store == null ? Duration.ZERO : store.logWaitTime();
     }
 
     /**
@@ -72,7 +72,7 @@ public final class EngineHealth {
      * @throws LynseException Unavailable, in quarantine
      */
     public Kept keptLog() {
-        return copy.served().wal.retention().kept();
+        return copy.served().retainedLog();
     }
 
     /**
@@ -81,14 +81,14 @@ public final class EngineHealth {
      * is found, the collection answers nothing more.
      */
     public List<CollectionId> verifying() {
-        Store store = storeIfAny();
-        return store == null ? List.of() : store.collections.verifying();
+        VectorDataset dataset = datasetIfOpen();
+        return dataset == null ? List.of() : dataset.collections.verifying();
     }
 
     /** How much was read again in the background, see {@link EngineSettings#scrubBytesPerSecond}. */
     public Scrubbed scrubbed() {
-        Store store = storeIfAny();
-        return store == null ? Scrubbed.NOTHING : store.scrubber.scrubbed();
+        Store store = copy.storeIfOpen();
+        return store == null ? Scrubbed.NOTHING : store.scrubProgress();
     }
 
     /**
@@ -96,32 +96,22 @@ public final class EngineHealth {
      * order; a collection that waits for room on the disk is among them, too.
      */
     public SortedMap<CollectionName, String> unavailableCollections() {
-        return reasons(OpenCollections::trouble);
+        VectorDataset dataset = datasetIfOpen();
+        return dataset == null ? new TreeMap<>(Comparator.comparing(CollectionName::toString)) : dataset.unavailableCollections();
     }
 
     /** Those among them whose files are damaged, or failed otherwise than for want of room or memory: this copy lacks them for good. */
     public SortedMap<CollectionName, String> damagedCollections() {
-        return reasons(OpenCollections::damage);
-    }
-
-    private SortedMap<CollectionName, String> reasons(BiFunction<OpenCollections, CollectionId, @Nullable String> ofOne) {
-        var reasons = new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
-        Store store = storeIfAny();
-        if (store == null) return reasons;
-        for (CollectionInfo info : store.applier.state().catalog().collections()) {
-            String reason = ofOne.apply(store.collections, info.id());
-            if (reason != null) reasons.put(info.name(), reason);
-        }
-        return reasons;
+        return copy.corruptCollections();
     }
 
     /** Memory outside the heap that one-byte copies of segments take. */
     public long copyBytes() {
-        Store store = storeIfAny();
-        return store == null ? 0 : store.copies.bytes();
+        return resources.quantizedVectors.bytes();
     }
 
-    private @Nullable Store storeIfAny() {
-        return copy.opened().store();
+    private @Nullable VectorDataset datasetIfOpen() {
+        Store store = copy.storeIfOpen();
+        return store == null ? null : store.dataset(VectorDataset.class);
     }
 }

@@ -1,10 +1,12 @@
 package io.lynse.engine;
 
-import io.lynse.engine.collection.FoldLimits;
+import io.lynse.engine.flush.FoldLimits;
 import io.lynse.engine.search.CopySettings;
 import io.lynse.memory.Machine;
+import io.lynse.storage.StorageSettings;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
+import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,8 +162,8 @@ public record EngineSettings(
                 copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, bytes);
     }
 
-    Watermarks watermarks(DiskSpace disk) {
-        return marks != null ? marks : Watermarks.of(disk.totalBytes());
+    StorageSettings storage(LogSettings log, DiskSpace space) {
+        return new StorageSettings(directory, log, retention, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, space, marks);
     }
 
     private static void atLeastOne(String name, long value) {

@@ -1,6 +1,8 @@
 package io.lynse.engine;
 
+import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.filter.Filters;
 import io.lynse.engine.filter.Scope;
 import io.lynse.engine.index.hnsw.HnswIndex;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,15 +47,15 @@ final class Reads {
     /** For each character of a condition, while it is read: tokens, and what the grammar makes of them. */
     private static final long CONDITION_BYTES = 256;
 
-    private final Applier applier;
+    private final Supplier<Catalog> catalog;
     private final OpenCollections collections;
     private final Searcher searcher;
     private final SegmentCopies copies;
     private final ComputePool pool;
     private final Filters filters = new Filters();
 
-    Reads(Applier applier, OpenCollections collections, Searcher searcher, SegmentCopies copies, ComputePool pool) {
-        this.applier = applier;
+    Reads(Supplier<Catalog> catalog, OpenCollections collections, Searcher searcher, SegmentCopies copies, ComputePool pool) {
+        this.catalog = catalog;
         this.collections = collections;
         this.searcher = searcher;
         this.copies = copies;
@@ -164,7 +167,7 @@ final class Reads {
     }
 
     private <T> T reading(CollectionId id, Reading<T> reading) {
-        CollectionInfo info = applier.state().catalog().byId(id).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", id.toString())));
+        CollectionInfo info = catalog.get().byId(id).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", id.toString())));
         Collection collection = collections.toRead(id);
         View view = collection.view();
         try {

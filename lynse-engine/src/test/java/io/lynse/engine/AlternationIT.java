@@ -2,8 +2,8 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.collection.FoldPhase;
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FoldPhase;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -23,6 +23,8 @@ import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.entry.Applied;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.snapshot.CheckpointList;
+import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.IncomingCopy;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.CreateCollection;

@@ -10,6 +10,8 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Ids;
 import io.lynse.model.RowSelection;
+import io.lynse.storage.checkpoint.PinnedCheckpoint;
+import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.wire.v1.CreateCollection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,7 +108,7 @@ class DropAfterCheckpointIT {
     }
 
     private Path folder(Path directory) {
-        return directory.resolve(Store.COLLECTIONS).resolve(dropped.toString());
+        return directory.resolve(DirectoryLayout.COLLECTIONS).resolve(dropped.toString());
     }
 
     private static List<Path> commits(Path folder) throws IOException {

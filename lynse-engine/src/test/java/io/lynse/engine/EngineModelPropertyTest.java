@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.collection.FoldLimits;
-import io.lynse.engine.collection.FoldPhase;
+import io.lynse.engine.flush.FoldLimits;
+import io.lynse.engine.flush.FoldPhase;
 import io.lynse.engine.search.CopySettings;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;

@@ -3,7 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.lynse.engine.collection.FoldLimits;
+import io.lynse.engine.flush.FoldLimits;
 import io.lynse.engine.search.CopySettings;
 import java.nio.file.Path;
 import java.time.Duration;

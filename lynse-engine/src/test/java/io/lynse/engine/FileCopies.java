@@ -3,6 +3,8 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.storage.snapshot.CopyContents;
+import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.IncomingCopy;
 import io.lynse.storage.snapshot.IncomingFiles.Arrival;
 import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.nio.ByteBuffer;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -23,6 +24,8 @@ import io.lynse.storage.entry.Applied;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.EpochEnd;
 import io.lynse.storage.snapshot.CopyContents;
+import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.IncomingCopy;
 import io.lynse.wire.v1.EntryType;
 import java.io.IOException;
 import java.time.Duration;
@@ -102,7 +105,7 @@ class FileCopyIT extends GiverAndTaker {
         giver.apply(EntryType.WRITE_ROWS, entry);
         CopyContents contents = FileCopies.replace(giver.engine(), taker);
         assertThat(contents.writes()).containsEntry(WriteId.of(entry.getWriteId()), giver.engine().appliedLsn());
-        var repeat = taker.log().repeated(ParsedEntry.of(EntryType.WRITE_ROWS.getNumber(), 1, entry.toByteString().asReadOnlyByteBuffer()));
+        var repeat = taker.log().repeated(EntryDecoder.parse(EntryType.WRITE_ROWS.getNumber(), 1, entry.toByteString().asReadOnlyByteBuffer()));
         Applied again = Objects.requireNonNull(repeat).join();
         assertThat(again.lsn()).isEqualTo(giver.engine().appliedLsn());
         assertThat(again.result()).isInstanceOf(Applied.RowsWritten.class);

@@ -2,8 +2,8 @@ package io.lynse.engine;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.collection.FoldObserver;
-import io.lynse.engine.collection.FoldPhase;
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FoldPhase;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

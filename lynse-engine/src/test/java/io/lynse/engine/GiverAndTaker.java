@@ -3,7 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;

@@ -3,6 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -17,7 +18,9 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
@@ -206,7 +209,7 @@ class LiveCopyPropertyTest {
 
     private Applied.Result apply(
             Engine engine, EntryType type, MessageLite message, @Nullable Consumer<Map<CollectionId, NaiveCollection>> effect) {
-        ParsedEntry entry = ParsedEntry.of(type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
+        ParsedEntry entry = EntryDecoder.parse(type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
         Applied applied = (engine.log().rule() instanceof CommitRule.WhenTold ? ordered(engine.log(), entry) : engine.submit(TestEngine.EPOCH, entry)).join();
         assertThat(applied.result()).isNotInstanceOf(Applied.Refused.class);
         acknowledged = applied.lsn();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -15,8 +16,11 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.storage.apply.Admitted;
 import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
@@ -141,6 +145,6 @@ class MemberLogIT {
     private static ParsedEntry rows(CollectionId collection, int count) {
         var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[count][100]), new Ids.Range(1, count), FieldBlock.NONE);
         MessageLite message = Wire.writeRows(collection, batch, 1, TestEngine.writeId().toByteArray());
-        return ParsedEntry.of(EntryType.WRITE_ROWS_VALUE, 1, message.toByteString().asReadOnlyByteBuffer());
+        return EntryDecoder.parse(EntryType.WRITE_ROWS_VALUE, 1, message.toByteString().asReadOnlyByteBuffer());
     }
 }

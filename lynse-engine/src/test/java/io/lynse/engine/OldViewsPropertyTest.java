@@ -3,10 +3,10 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.collection.FoldLimits;
-import io.lynse.engine.collection.FoldPhase;
-import io.lynse.engine.collection.Folds;
 import io.lynse.engine.filter.Scope;
+import io.lynse.engine.flush.FoldLimits;
+import io.lynse.engine.flush.FoldPhase;
+import io.lynse.engine.flush.Folds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.Indexing;
 import io.lynse.engine.index.kernels.ScanKernels;

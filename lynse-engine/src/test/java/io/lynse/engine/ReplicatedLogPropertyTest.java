@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -17,6 +18,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.entry.Applied;
 import io.lynse.storage.log.EntryAppender;
 import io.lynse.storage.log.EpochEnd;
@@ -126,7 +128,7 @@ class ReplicatedLogPropertyTest {
     private void submit(Engine engine) {
         WriteRows rows = next();
         ReplicatedLog member = engine.log();
-        waiting.put(last(), member.append(member.lastLsn().next(), new Epoch(epoch), member.admit(ParsedEntry.of(EntryType.WRITE_ROWS_VALUE, 1, bytes(rows)))));
+        waiting.put(last(), member.append(member.lastLsn().next(), new Epoch(epoch), member.admit(EntryDecoder.parse(EntryType.WRITE_ROWS_VALUE, 1, bytes(rows)))));
         member.requestSync();
     }
 

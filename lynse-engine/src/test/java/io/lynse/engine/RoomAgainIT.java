@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;

@@ -2,7 +2,7 @@ package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.collection.FoldObserver;
+import io.lynse.engine.flush.FoldObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Ids;
@@ -13,6 +13,8 @@ import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.snapshot.CheckpointList;
 import io.lynse.storage.snapshot.DamagedCheckpointException;
+import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.IncomingCopy;
 import io.lynse.storage.snapshot.IncomingFiles.Arrival;
 import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.io.IOException;

@@ -45,6 +45,7 @@ final class Borders {
                 module("error", "ErrorKnowsEngine"),
                 module("wire", "WireKnowsEngine"),
                 module("metadata", "MetadataKnowsEngine"),
+                module("storage", "StorageKnowsEngine"),
                 module("engine", "EngineKnowsHttp"),
                 module("http", "RouteKnowsEngine"),
                 module("shard", "ShardKnowsCoordinator"),
@@ -60,6 +61,12 @@ final class Borders {
 
     private List<Border> libraries() {
         return List.of(
+                new Border("storage does not use Spring", neither("storage", SPRING), "StorageWithSpring"),
+                new Border("storage does not use gRPC", neither("storage", GRPC), "StorageWithGrpc"),
+                new Border("storage does not use vectors, indexes or queries",
+                        noClasses().that().resideInAPackage(layout.below("storage")).should().dependOnClassesThat(
+                                nameMatching(".*\\.model\\.(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
+                        "StorageWithVectors"),
                 new Border("the engine knows no Spring", neither("engine", SPRING), "EngineWithSpring"),
                 new Border("the engine knows no gRPC", neither("engine", GRPC), "EngineWithGrpc"),
                 new Border("the engine knows no HTTP", neither("engine", HTTP), "EngineWithHttp"),
@@ -128,6 +135,8 @@ final class Borders {
 
     private List<Border> features() {
         return List.of(
+                new Border("replication depends on storage, not on the engine", replicationAvoidsEngine(), "ReplicationKnowsEngine"),
+                acyclic("storage", "StorageCycle"),
                 acyclic("engine", "Circle"),
                 acyclic("http", "Loop"),
                 acyclic("shard", "Round"),
@@ -137,6 +146,13 @@ final class Borders {
                 new Border("features do not call back into the engine's front",
                         noClasses().that().resideInAPackage(layout.root() + ".engine.*..")
                                 .should().dependOnClassesThat(nameMatching(".*\\.engine\\.Engine")), "FeatureCallsFront"));
+    }
+
+    private ArchRule replicationAvoidsEngine() {
+        return noClasses().that()
+                .resideInAnyPackage(layout.below("shard.replication"), layout.below("shard.replica"), layout.below("shard.snapshot"))
+                .or(nameMatching(".*\\.shard\\.grpc\\.(ReplicationService|PeerCalls|FilesService|FileCalls)(\\$.*)?"))
+                .should().dependOnClassesThat().resideInAPackage(layout.below("engine"));
     }
 
     private Border acyclic(String module, String offender) {

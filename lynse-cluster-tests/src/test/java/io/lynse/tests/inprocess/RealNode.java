@@ -3,7 +3,6 @@ package io.lynse.tests.inprocess;
 import io.grpc.ManagedChannel;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.ParsedEntry;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.memory.RequestMemory;
@@ -34,6 +33,7 @@ import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.v1.MemberMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,8 +85,8 @@ public final class RealNode implements AutoCloseable {
             var calls = new PeerCalls(calling);
             var peers = new CuttablePeers(calls);
             var files = new FileCalls(engine.nodeId(), calling);
-            var refill = new Refill(engine, new CatchUp(engine, CatchUpSettings.DEFAULT), files, new HybridClock(System::currentTimeMillis));
-            MemberDriver member = MemberDriver.start(engine, membership, refill, peers, metadata, MemberDriver.settings(MemberDriver.SETTINGS.replicationTimeout(), SUMS), System::nanoTime);
+            var refill = new Refill(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), files, new HybridClock(System::currentTimeMillis));
+            MemberDriver member = MemberDriver.start(engine.storage(), membership, refill, peers, metadata, MemberDriver.settings(MemberDriver.SETTINGS.replicationTimeout(), SUMS), System::nanoTime);
             MetadataOwner owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, calling);
             GrpcServer server = GrpcServer.start(
                     engine, membership, member, owner, RequestMemory::unbounded, new GrpcSettings(true, grpcPort, null), gives, new Credentials(keys, Tls.NONE), "test",

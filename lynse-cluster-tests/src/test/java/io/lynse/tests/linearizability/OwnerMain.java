@@ -44,10 +44,10 @@ final class OwnerMain {
         Engine engine = Engine.open(EngineSettings.of(Path.of(args[0])).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
         var refill = new Refill(
-                engine, new CatchUp(engine, CatchUpSettings.DEFAULT), new FileCalls(engine.nodeId(), NodeChannels.bearing(null, Tls.NONE)),
+                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new FileCalls(engine.nodeId(), NodeChannels.bearing(null, Tls.NONE)),
                 new HybridClock(System::currentTimeMillis));
         var member = MemberDriver.start(
-                engine, membership, refill, new PeerCalls(NodeChannels.bearing(null, Tls.NONE)), new OwnerCalls(NodeChannels.bearing(null, Tls.NONE)), MemberDriver.SETTINGS, System::nanoTime);
+                engine.storage(), membership, refill, new PeerCalls(NodeChannels.bearing(null, Tls.NONE)), new OwnerCalls(NodeChannels.bearing(null, Tls.NONE)), MemberDriver.SETTINGS, System::nanoTime);
         var owner = MetadataOwner.start(engine.directory().resolve("metadata"), engine.nodeId(), SETTINGS, NodeChannels.bearing(null, Tls.NONE));
         var budget = new MemoryBudget("on the heap", REQUEST_BYTES_MAX);
         GrpcServer.start(

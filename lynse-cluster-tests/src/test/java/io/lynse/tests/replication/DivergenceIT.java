@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.Durability;
 import io.lynse.model.CopyState;
 import io.lynse.model.Ids;
@@ -12,6 +11,7 @@ import io.lynse.model.Lsn;
 import io.lynse.model.RowSelection;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.MemberReport;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.RealNode;
 import io.lynse.wire.Wire;

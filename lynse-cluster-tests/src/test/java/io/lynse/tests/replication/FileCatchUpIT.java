@@ -3,7 +3,6 @@ package io.lynse.tests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.CopyState;
@@ -13,6 +12,7 @@ import io.lynse.model.Rows;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUpProgress.Phase;
 import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.RealNode;

@@ -1,7 +1,7 @@
 package io.lynse.tests.replication;
 
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.ParsedEntry;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
@@ -22,6 +22,7 @@ import io.lynse.model.field.FieldBlock;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.tests.inprocess.RealNode;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
@@ -117,7 +118,7 @@ final class RealGroup implements AutoCloseable {
     }
 
     static ParsedEntry entry(EntryType type, ByteBuffer payload) {
-        return ParsedEntry.of(type.getNumber(), 1, payload);
+        return EntryDecoder.parse(type.getNumber(), 1, payload);
     }
 
     static boolean reached(RealNode node, Lsn lsn) {

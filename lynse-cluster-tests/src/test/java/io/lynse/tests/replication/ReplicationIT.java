@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.Command;
@@ -16,6 +15,7 @@ import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.RealNode;

@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.flush.Folds;
 import io.lynse.engine.index.hnsw.GraphTally;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexState;
@@ -13,6 +14,9 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
+import io.lynse.storage.dataset.CollectionUnavailableException;
+import io.lynse.storage.dataset.CommitPin;
+import io.lynse.storage.dataset.ScrubPace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.flush.Folds;
 import io.lynse.engine.index.hnsw.Indexing;
 import io.lynse.engine.memtable.Layers;
 import io.lynse.engine.memtable.SegmentSet;
@@ -13,6 +14,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
+import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.disk.DiskFull;
 import java.io.IOException;
 import java.time.Duration;

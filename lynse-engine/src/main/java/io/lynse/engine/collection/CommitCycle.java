@@ -2,6 +2,7 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.memtable.View;
 import io.lynse.model.Lsn;
+import io.lynse.storage.dataset.CommitPin;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.lucene.index.IndexCommit;

@@ -1,5 +1,9 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FoldPhase;
+import io.lynse.engine.flush.Folds;
+import io.lynse.engine.flush.RecentBudget;
 import io.lynse.engine.memtable.IdFilter;
 import io.lynse.engine.memtable.RecentSnapshot;
 import io.lynse.engine.memtable.RecentTable;

@@ -4,6 +4,7 @@ import io.lynse.engine.memtable.LuceneSegment;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.model.ElementType;
+import io.lynse.storage.dataset.ScrubPace;
 import java.io.IOException;
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.DirectoryReader;

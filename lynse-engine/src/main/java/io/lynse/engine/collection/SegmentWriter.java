@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.flush.FoldLimits;
 import io.lynse.engine.memtable.Fold;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.SegmentSet;

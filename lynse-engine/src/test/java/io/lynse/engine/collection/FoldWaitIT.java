@@ -2,6 +2,10 @@ package io.lynse.engine.collection;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.engine.flush.FoldLimits;
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FoldPhase;
+import io.lynse.engine.flush.Folds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.Indexing;
 import io.lynse.model.CollectionId;
@@ -11,6 +15,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.storage.dataset.CollectionUnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

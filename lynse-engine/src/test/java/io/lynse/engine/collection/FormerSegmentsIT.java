@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.flush.FoldLimits;
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.Folds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.GraphSpec;
 import io.lynse.engine.index.hnsw.IndexState;
@@ -15,6 +18,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Lsn;
 import io.lynse.model.Metric;
 import io.lynse.model.field.Fields;
+import io.lynse.storage.dataset.CollectionUnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package io.lynse.engine.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.engine.flush.FoldLimits;
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.Folds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.Indexing;
 import io.lynse.model.CollectionId;

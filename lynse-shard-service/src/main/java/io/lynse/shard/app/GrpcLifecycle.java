@@ -10,6 +10,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.storage.resource.RateLimit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -40,13 +41,14 @@ final class GrpcLifecycle implements SmartLifecycle {
     private final RequestBudgets budgets;
     private final GrpcSettings settings;
     private final CatchUpSettings catchUp;
+    private final RateLimit snapshotRate;
     private final Credentials credentials;
     private final WebServerApplicationContext web;
     private volatile boolean running;
     private volatile @Nullable GrpcServer server;
 
     GrpcLifecycle(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, RequestBudgets budgets, GrpcSettings settings,
-            CatchUpSettings catchUp, Credentials credentials, WebServerApplicationContext web) {
+            CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, WebServerApplicationContext web) {
         this.engine = engine;
         this.membership = membership;
         this.member = member;
@@ -54,6 +56,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         this.budgets = budgets;
         this.settings = settings;
         this.catchUp = catchUp;
+        this.snapshotRate = snapshotRate;
         this.credentials = credentials;
         this.web = web;
     }
@@ -80,7 +83,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         String host = web.getEnvironment().getProperty("server.address", "127.0.0.1");
         try {
             GrpcServer started = GrpcServer.start(
-                    engine, membership, member, owner, budgets::request, settings, catchUp, credentials, version(), new InetSocketAddress(host, port));
+                    engine, membership, member, owner, budgets::request, settings, catchUp, snapshotRate, credentials, version(), new InetSocketAddress(host, port));
             server = started;
             if (!settings.enabled()) return;
             publish(started.port());

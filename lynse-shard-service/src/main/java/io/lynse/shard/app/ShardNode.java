@@ -62,9 +62,14 @@ public class ShardNode {
     private static final String METADATA = "metadata";
 
     @Bean
-    Engine engine(ShardSettings settings) {
+    NodeResources nodeResources(ShardSettings settings) {
+        return NodeResources.create(settings);
+    }
+
+    @Bean
+    Engine engine(ShardSettings settings, NodeResources resources) {
         if (settings.adoptCopy()) adoptCopy(settings.dataDir());
-        return Engine.open(settings.engine());
+        return Engine.open(settings.engine(), resources.engines());
     }
 
     /**
@@ -115,7 +120,7 @@ public class ShardNode {
 
     @Bean
     CatchUp catchUp(Engine engine, ShardSettings settings) {
-        return new CatchUp(engine, settings.catchUp());
+        return new CatchUp(engine.storage(), settings.catchUp());
     }
 
     @Bean
@@ -134,7 +139,7 @@ public class ShardNode {
             Engine engine, NodeMembership membership, CatchUp catchUp, FileCalls files, HybridClock clock, PeerCalls peers, OwnerCalls metadata,
             ShardSettings settings) {
         return MemberDriver.start(
-                engine, membership, new Refill(engine, catchUp, files, clock), peers, metadata, settings.replication(),
+                engine.storage(), membership, new Refill(engine.storage(), catchUp, files, clock), peers, metadata, settings.replication(),
                 System::nanoTime);
     }
 
@@ -151,8 +156,8 @@ public class ShardNode {
 
     @Bean
     GrpcLifecycle grpc(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, RequestBudgets budgets, ShardSettings node,
-            GrpcSettings settings, Credentials credentials, WebServerApplicationContext web) {
-        return new GrpcLifecycle(engine, membership, member, owner, budgets, settings, node.catchUp(), credentials, web);
+            GrpcSettings settings, NodeResources resources, Credentials credentials, WebServerApplicationContext web) {
+        return new GrpcLifecycle(engine, membership, member, owner, budgets, settings, node.catchUp(), resources.snapshotRate(), credentials, web);
     }
 
     /** For coordinators that do not reach the gRPC port. */

@@ -1,6 +1,5 @@
 package io.lynse.shard.entry;
 
-import io.lynse.engine.ParsedEntry;
 import io.lynse.engine.apply.Entry.ClaimKey;
 import io.lynse.engine.apply.Entry.Compact;
 import io.lynse.engine.apply.Entry.CreateCollection;
@@ -12,11 +11,13 @@ import io.lynse.engine.apply.Entry.MarkRows;
 import io.lynse.engine.apply.Entry.SumRows;
 import io.lynse.engine.apply.Entry.UpdateCollection;
 import io.lynse.engine.apply.Entry.WriteRows;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Names;
 import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.v1.EntryType;
 
@@ -41,7 +42,7 @@ public final class EntryCheck {
         if (type == null || type == EntryType.ENTRY_TYPE_UNSPECIFIED) {
             throw refused("entry_type", "entries of type " + entry.type() + " are not known to this version of the node");
         }
-        var parsed = ParsedEntry.of(entry.type(), entry.version(), entry.payload());
+        var parsed = EntryDecoder.parse(entry.type(), entry.version(), entry.payload());
         check(parsed);
         return parsed;
     }
@@ -59,7 +60,7 @@ public final class EntryCheck {
 
     private static void check(ParsedEntry parsed) {
         WriteId writeId = parsed.decoded().writeId();
-        switch (parsed.decoded().entry()) {
+        switch (io.lynse.engine.apply.Entry.of(parsed.decoded().entry())) {
             case Malformed(var error) -> throw new LynseException(error);
             case WriteRows(_, RowBatch batch, long clock) -> {
                 require(writeId);

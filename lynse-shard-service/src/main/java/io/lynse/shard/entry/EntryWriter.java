@@ -1,10 +1,10 @@
 package io.lynse.shard.entry;
 
-import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,7 +1,6 @@
 package io.lynse.shard.entry;
 
 import io.lynse.engine.Engine;
-import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseError;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.LeaseEpoch;
@@ -11,6 +10,7 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.lynse.shard.entry;
 
 import io.lynse.engine.Engine;
-import io.lynse.engine.ParsedEntry;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.CompletableFuture;
 
 /** Submits entries directly to the engine of a node that is not a cluster member. Thread-safe. */

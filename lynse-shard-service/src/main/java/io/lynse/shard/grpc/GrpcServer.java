@@ -21,7 +21,7 @@ import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.GivenFiles;
-import io.lynse.shard.snapshot.RateLimit;
+import io.lynse.storage.resource.RateLimit;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc;
@@ -60,14 +60,14 @@ public final class GrpcServer {
     private final ManagedChannel toLocal;
 
     private GrpcServer(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories, GrpcSettings settings,
-            CatchUpSettings catchUp, Credentials credentials, String version, InetSocketAddress address) {
+            CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, String version, InetSocketAddress address) {
         var shard = new ShardService(engine, membership, member, memories, settings.entryBytes(), version, stale, calls);
         this.owners = new OwnerService(owner, () -> cluster(membership), credentials.channels());
         this.member = member;
         this.replication = new ReplicationService(member);
-        this.givenFiles = new GivenFiles(engine::give, catchUp, System::nanoTime);
+        this.givenFiles = new GivenFiles(engine.storage()::give, catchUp, System::nanoTime);
         var files = new FilesService(
-                givenFiles, member::requireLeading, new RateLimit(catchUp.bytesPerSecond(), System::nanoTime), calls);
+                givenFiles, member::requireLeading, snapshotRate, calls);
         var key = new KeyCheck(credentials.keys());
         this.server = NettyServerBuilder.forAddress(address, credentials.tls().server())
                 .executor(calls)
@@ -90,14 +90,21 @@ public final class GrpcServer {
         this.toLocal = InProcessChannelBuilder.forName(name).executor(calls).build();
     }
 
+    /** Starts a server whose snapshot rate limit is not shared with other replicas. */
+    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories,
+            GrpcSettings settings, CatchUpSettings catchUp, Credentials credentials, String version, InetSocketAddress address) throws IOException {
+        var snapshotRate = new RateLimit(catchUp.bytesPerSecond(), System::nanoTime);
+        return start(engine, membership, member, owner, memories, settings, catchUp, snapshotRate, credentials, version, address);
+    }
+
     /**
      * Serves from now on, and listens on the network unless the settings say otherwise.
      * @param memories gives each call its own
      * @throws IOException if the port is taken
      */
     public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories,
-            GrpcSettings settings, CatchUpSettings catchUp, Credentials credentials, String version, InetSocketAddress address) throws IOException {
-        var started = new GrpcServer(engine, membership, member, owner, memories, settings, catchUp, credentials, version, address);
+            GrpcSettings settings, CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, String version, InetSocketAddress address) throws IOException {
+        var started = new GrpcServer(engine, membership, member, owner, memories, settings, catchUp, snapshotRate, credentials, version, address);
         if (settings.enabled()) started.server.start();
         started.local.start();
         started.health.setStatus("", ServingStatus.SERVING);

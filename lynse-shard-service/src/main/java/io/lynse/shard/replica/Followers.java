@@ -1,10 +1,10 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
+import io.lynse.storage.apply.ReplicatedLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

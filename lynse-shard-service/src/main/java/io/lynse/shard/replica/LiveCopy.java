@@ -1,11 +1,11 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.Outcome;
 import io.lynse.shard.replication.WriteId;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.DurabilityListener;
 import io.lynse.storage.log.LogFailedException;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,5 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.Engine;
-import io.lynse.engine.ParsedEntry;
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -27,9 +24,12 @@ import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.replication.WriteId;
 import io.lynse.shard.snapshot.CatchUpProgress;
+import io.lynse.storage.NodeCopy;
 import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.GivenUp;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.v1.MemberMessage;
 import java.time.Duration;
 import java.util.Map;
@@ -61,7 +61,7 @@ public final class MemberDriver implements AutoCloseable {
     /** A member that does not even say how it is by then hangs. */
     private static final Duration LOOK_MAX = Duration.ofSeconds(5);
 
-    private final Engine engine;
+    private final NodeCopy storage;
     private final NodeMembership membership;
     private final Newcomer newcomer;
     private final Refill refill;
@@ -96,10 +96,10 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     private MemberDriver(
-            Engine engine, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
-        this.engine = engine;
+            NodeCopy storage, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
+        this.storage = storage;
         this.membership = membership;
-        this.newcomer = new Newcomer(engine, membership);
+        this.newcomer = new Newcomer(storage, membership);
         this.refill = refill;
         this.peers = peers;
         this.metadata = metadata;
@@ -115,8 +115,8 @@ public final class MemberDriver implements AutoCloseable {
      * @param nanos  the monotonic clock
      */
     public static MemberDriver start(
-            Engine engine, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
-        var driver = new MemberDriver(engine, membership, refill, peers, metadata, settings, nanos);
+            NodeCopy storage, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
+        var driver = new MemberDriver(storage, membership, refill, peers, metadata, settings, nanos);
         if (membership.situation().standing().place() != null) driver.begin();
         else driver.newcomer.stayAlone();
         return driver;
@@ -126,7 +126,7 @@ public final class MemberDriver implements AutoCloseable {
         Running before = running;
         if (before != null) return before;
         if (closed) throw stopping();
-        var own = new OwnState(engine, refill);
+        var own = new OwnState(storage, refill);
         ReplicatedLog log = own.log();
         if (log != null) log.commitBy(new CommitRule.WhenTold());
         var core = new MemberCore(settings, membership.self(), membership.situation().standing(), found(log), nanos.getAsLong());
@@ -197,7 +197,7 @@ public final class MemberDriver implements AutoCloseable {
         takeRequest();
         OwnWrite write;
         try {
-            write = new OwnWrite(engine.log(), entry, memory);
+            write = new OwnWrite(storage.log(), entry, memory);
         } catch (RuntimeException refused) {
             requests.release();
             throw refused;
@@ -216,7 +216,7 @@ public final class MemberDriver implements AutoCloseable {
      * @throws LynseException StaleEpoch, NotPrimary; Unavailable if it is not confirmed soon, or if this node's copy is lost
      */
     public void read(Fence fence, Consistency consistency, Deadline deadline) {
-        String lost = engine.quarantine();
+        String lost = storage.quarantineReason();
         if (lost != null) throw new LynseException(new LynseError.Unavailable(lost, RETRY_AFTER));
         Running now = running;
         if (now == null) {
@@ -246,9 +246,9 @@ public final class MemberDriver implements AutoCloseable {
     /** A restarted primary that never had a replica has everything that was acknowledged: nobody else could have taken a write meanwhile. */
     private boolean mayReadUnpromoted(Fence fence) {
         Standing.Place place = membership.situation().standing().place();
-        return place != null && place.view().replicas().isEmpty() && engine.quarantine() == null
+        return place != null && place.view().replicas().isEmpty() && storage.quarantineReason() == null
                 && MembershipPolicy.onFence(membership.situation(), fence, Purpose.READ) instanceof FenceDecision.Serve
-                && engine.appliedLsn().equals(engine.lastLsn());
+                && storage.appliedLsn().equals(storage.lastLsn());
     }
 
     /**
@@ -383,7 +383,7 @@ public final class MemberDriver implements AutoCloseable {
         closed = true;
         Running now = running;
         if (now != null) {
-            engine.waitForRoomNoLonger(); // the member may wait for that
+            storage.stopWaitingForDiskSpace(); // the member may wait for that
             now.loop().close();
             now.member().close();
         }

@@ -1,7 +1,7 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.EntryAppender;
 import org.jspecify.annotations.Nullable;
 

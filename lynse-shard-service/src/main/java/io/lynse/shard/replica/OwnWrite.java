@@ -1,8 +1,5 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.Admitted;
-import io.lynse.engine.ParsedEntry;
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -10,7 +7,10 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.replication.Answer;
 import io.lynse.shard.replication.Payload;
+import io.lynse.storage.apply.Admitted;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.Engine;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.MemberCore.FilesWanted;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.snapshot.Givers;
+import io.lynse.storage.NodeCopy;
 import io.lynse.storage.snapshot.CopyContents;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,7 +23,7 @@ public final class Refill implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Refill.class);
 
-    private final Engine engine;
+    private final NodeCopy storage;
     private final CatchUp catchUp;
     private final Givers givers;
     private final HybridClock clock;
@@ -32,8 +32,8 @@ public final class Refill implements AutoCloseable {
     private boolean leftovers = true; // perhaps, of the process before
 
     /** @param clock is ahead of what the new copy holds, too */
-    public Refill(Engine engine, CatchUp catchUp, Givers givers, HybridClock clock) {
-        this.engine = engine;
+    public Refill(NodeCopy storage, CatchUp catchUp, Givers givers, HybridClock clock) {
+        this.storage = storage;
         this.catchUp = catchUp;
         this.givers = givers;
         this.clock = clock;
@@ -68,7 +68,7 @@ public final class Refill implements AutoCloseable {
     void install(long stream) {
         fetching = null;
         catchUp.install(stream);
-        clock.observe(engine.largestStamp());
+        clock.observe(storage.largestStamp());
     }
 
     /** This member has what all have: of files nothing is needed any more, here or at the giver. */

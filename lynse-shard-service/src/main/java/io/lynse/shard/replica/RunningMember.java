@@ -1,6 +1,5 @@
 package io.lynse.shard.replica;
 
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaState;
@@ -24,6 +23,7 @@ import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.WriteId;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.GivenUp;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.LogReader;
@@ -230,7 +230,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
                 copy.appendSum(lsn, epoch);
                 outgoings.grown();
             }
-            case Effect.Verify(Lsn lsn) -> copy.verify(lsn, own.engine().readAgain());
+            case Effect.Verify(Lsn lsn) -> copy.verify(lsn, own.storage().requestScrub());
         }
     }
 

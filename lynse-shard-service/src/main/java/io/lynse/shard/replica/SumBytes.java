@@ -2,9 +2,9 @@ package io.lynse.shard.replica;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lynse.engine.StateSum;
 import io.lynse.shard.replication.Checksum;
 import io.lynse.storage.dataset.RowSum;
+import io.lynse.storage.dataset.StateSum;
 import io.lynse.wire.v1.RowSums;
 import java.util.ArrayList;
 import java.util.Map;

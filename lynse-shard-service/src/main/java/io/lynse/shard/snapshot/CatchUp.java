@@ -1,9 +1,9 @@
 package io.lynse.shard.snapshot;
 
-import io.lynse.engine.Engine;
-import io.lynse.engine.IncomingCopy;
 import io.lynse.model.Deadline;
+import io.lynse.storage.NodeCopy;
 import io.lynse.storage.snapshot.CopyContents;
+import io.lynse.storage.snapshot.IncomingCopy;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public final class CatchUp implements AutoCloseable {
     /** For which the giver is told that an installed copy needs the log behind it. Not all become level: where writes wait for no replica, none does. */
     private static final Duration TAKING_LOG_MAX = Duration.ofHours(1);
 
-    private final Engine engine;
+    private final NodeCopy storage;
     private final Duration keepEvery;
     private volatile @Nullable Running running; // changes with the lock
     private @Nullable Running installed; // its checkpoint is still held
@@ -99,8 +99,8 @@ public final class CatchUp implements AutoCloseable {
         }
     }
 
-    public CatchUp(Engine engine, CatchUpSettings settings) {
-        this.engine = engine;
+    public CatchUp(NodeCopy storage, CatchUpSettings settings) {
+        this.storage = storage;
         keepEvery = settings.patience().dividedBy(4);
     }
 
@@ -115,13 +115,13 @@ public final class CatchUp implements AutoCloseable {
         cancel();
         if (installed != null) installed.letGo(); // what it would give again is older than what is wanted now
         installed = null;
-        running = new Running(giver, stream, engine.incoming(), whenFetched);
+        running = new Running(giver, stream, storage.incoming(), whenFetched);
         running.thread.start();
         log.atInfo().addKeyValue("stream", stream).log("files of another member are fetched");
     }
 
     /**
-     * Replaces this node's copy by what was fetched, see {@link Engine#install}. Waits for that.
+     * Replaces this node's copy by what was fetched, see {@link NodeCopy#install}. Waits for that.
      * @throws IllegalStateException if nothing was fetched for that stream
      */
     public synchronized void install(long stream) {
@@ -129,7 +129,7 @@ public final class CatchUp implements AutoCloseable {
         if (now == null || now.stream != stream || !now.fetched) throw new IllegalStateException("nothing was fetched for stream " + stream);
         running = null;
         installed = now;
-        engine.install(now.copy);
+        storage.install(now.copy);
     }
 
     /** No copy is wanted any more: the log goes on by itself, or another stream begins. What came stays aside for a day. */
@@ -149,7 +149,7 @@ public final class CatchUp implements AutoCloseable {
         installed = null;
         cancel();
         if (held != null) held.letGo();
-        engine.incoming().discard();
+        storage.incoming().discard();
     }
 
     public CatchUpProgress progress() {

@@ -1,10 +1,10 @@
 package io.lynse.shard.snapshot;
 
-import io.lynse.engine.IncomingCopy;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.storage.snapshot.CopyContents;
 import io.lynse.storage.snapshot.DamagedCheckpointException;
+import io.lynse.storage.snapshot.IncomingCopy;
 import io.lynse.storage.snapshot.IncomingFiles.Arrival;
 import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.lynse.shard.snapshot;
 
-import io.lynse.engine.GivenCheckpoint;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.NodeId;
+import io.lynse.storage.snapshot.GivenCheckpoint;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -53,7 +53,7 @@ public final class GivenFiles implements AutoCloseable {
     }
 
     /**
-     * @param give  takes a checkpoint for a node, see {@link io.lynse.engine.Engine#give}
+     * @param give  takes a checkpoint for a node, see {@link io.lynse.storage.NodeCopy#give}
      * @param nanos a monotonic clock
      */
     public GivenFiles(Function<NodeId, GivenCheckpoint> give, CatchUpSettings settings, LongSupplier nanos) {
@@ -65,7 +65,7 @@ public final class GivenFiles implements AutoCloseable {
 
     /**
      * What is held for a taker; if there is nothing, or it wants another, a checkpoint is taken. Waits.
-     * @throws LynseException Overloaded: too many are held for others; as {@link io.lynse.engine.Engine#give}
+     * @throws LynseException Overloaded: too many are held for others; as {@link io.lynse.storage.NodeCopy#give}
      */
     public Held hold(NodeId taker, boolean anew) {
         taking.lock();

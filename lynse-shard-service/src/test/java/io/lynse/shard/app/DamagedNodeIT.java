@@ -7,7 +7,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.lynse.engine.ParsedEntry;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
@@ -189,7 +189,7 @@ class DamagedNodeIT {
     private static void apply(RunningNode node, EntryType type, MessageLite message) {
         var applied = node.context.getBean(MemberDriver.class).write(
                 new io.lynse.shard.membership.Fence(new ShardGroupId("sg0"), new Epoch(9)),
-                ParsedEntry.of(type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()), RequestMemory.unbounded(), Deadline.after(Duration.ofSeconds(60)));
+                EntryDecoder.parse(type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()), RequestMemory.unbounded(), Deadline.after(Duration.ofSeconds(60)));
         assertThat(applied.join().result()).isNotInstanceOf(Applied.Refused.class);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.netty.NettyChannelBuilder;
-import io.lynse.engine.ParsedEntry;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
@@ -99,7 +99,7 @@ class ShardNodeIT {
             assertThat(node.context.getBean(MemberDriver.class).see(view, "http://me", Deadline.after(Duration.ofSeconds(60))).refusal()).isEmpty();
             var create = CreateDatabase.newBuilder().setDatabase("docs").build().toByteString().asReadOnlyByteBuffer();
             node.context.getBean(MemberDriver.class)
-                    .write(new Fence(new ShardGroupId("sg0"), new Epoch(9)), ParsedEntry.of(EntryType.CREATE_DATABASE_VALUE, 1, create), RequestMemory.unbounded(),
+                    .write(new Fence(new ShardGroupId("sg0"), new Epoch(9)), EntryDecoder.parse(EntryType.CREATE_DATABASE_VALUE, 1, create), RequestMemory.unbounded(),
                             Deadline.after(Duration.ofSeconds(60)))
                     .join();
 

@@ -101,7 +101,7 @@ class FilesServiceIT {
 
     @Test
     void aWholeCopyComesOverTheNetwork() throws Exception {
-        try (var catchUp = new CatchUp(taker, CatchUpSettings.DEFAULT)) {
+        try (var catchUp = new CatchUp(taker.storage(), CatchUpSettings.DEFAULT)) {
             var fetched = new CompletableFuture<CopyContents>();
             catchUp.fetch(giver(4), 1, fetched::complete);
             CopyContents contents = fetched.get(60, TimeUnit.SECONDS);

@@ -88,10 +88,10 @@ final class RunningShard implements AutoCloseable {
         engine = Engine.open(EngineSettings.of(directory));
         membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
         var refill = new Refill(
-                engine, new CatchUp(engine, CatchUpSettings.DEFAULT), new FileCalls(engine.nodeId(), NodeChannels.bearing(keys.own(), Tls.NONE)),
+                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new FileCalls(engine.nodeId(), NodeChannels.bearing(keys.own(), Tls.NONE)),
                 new HybridClock(System::currentTimeMillis));
         member = MemberDriver.start(
-                engine, membership, refill, new PeerCalls(NodeChannels.bearing(keys.own(), Tls.NONE)), new OwnerCalls(NodeChannels.bearing(keys.own(), Tls.NONE)), MemberDriver.SETTINGS,
+                engine.storage(), membership, refill, new PeerCalls(NodeChannels.bearing(keys.own(), Tls.NONE)), new OwnerCalls(NodeChannels.bearing(keys.own(), Tls.NONE)), MemberDriver.SETTINGS,
                 System::nanoTime);
         owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, NodeChannels.bearing(keys.own(), Tls.NONE));
         budget = new MemoryBudget("on the heap", requests.toBytes());

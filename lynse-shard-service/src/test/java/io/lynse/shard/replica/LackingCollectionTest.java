@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.MessageLite;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.ReplicatedLog;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.CollectionId;
@@ -34,6 +33,7 @@ import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.GivenUp;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
@@ -86,7 +86,7 @@ class LackingCollectionTest {
         engine = Engine.open(settings);
         assertThat(engine.health().damagedCollections()).hasSize(1);
         engine.log().commitBy(new CommitRule.WhenTold());
-        refill = new Refill(engine, new CatchUp(engine, CatchUpSettings.DEFAULT), (_, _) -> {
+        refill = new Refill(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), (_, _) -> {
             throw new AssertionError("no files are fetched");
         }, new HybridClock(System::currentTimeMillis));
     }
@@ -172,7 +172,7 @@ class LackingCollectionTest {
         var standing = new Standing(new Standing.Place(known, URI), known.primaryEpoch(), led);
         var core = new MemberCore(MemberDriver.SETTINGS, engine.nodeId(), standing, found, nanos.get());
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
-        member = new RunningMember(core, loop, membership, new OwnState(engine, refill), (_, _, _) -> new BusyLine(), (_, _, _) -> new CompletableFuture<>(), nanos::get);
+        member = new RunningMember(core, loop, membership, new OwnState(engine.storage(), refill), (_, _, _) -> new BusyLine(), (_, _, _) -> new CompletableFuture<>(), nanos::get);
     }
 
     private void look() {

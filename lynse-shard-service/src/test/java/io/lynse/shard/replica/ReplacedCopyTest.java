@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.ParsedEntry;
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -52,14 +52,14 @@ class ReplacedCopyTest {
         engine = Engine.open(EngineSettings.of(folder.resolve("node")).withWarmUp(false));
         replaced = Engine.open(EngineSettings.of(folder.resolve("replaced")).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
-        refill = new Refill(engine, new CatchUp(engine, CatchUpSettings.DEFAULT), (_, _) -> {
+        refill = new Refill(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), (_, _) -> {
             throw new AssertionError("no files are fetched");
         }, new HybridClock(System::currentTimeMillis));
         engine.log().commitBy(new CommitRule.WhenTold());
         var core = new MemberCore(
                 MemberDriver.SETTINGS, engine.nodeId(), membership.situation().standing(), MemberLog.Found.NOTHING, System.nanoTime());
         loop = new MemberLoop(System::nanoTime);
-        member = new RunningMember(core, loop, membership, new OwnState(engine, refill), (_, _, _) -> {
+        member = new RunningMember(core, loop, membership, new OwnState(engine.storage(), refill), (_, _, _) -> {
             throw new AssertionError("there is nobody to connect to");
         }, (_, _, _) -> new CompletableFuture<>(), System::nanoTime);
         loop.start(member);
@@ -78,7 +78,7 @@ class ReplacedCopyTest {
 
     private OwnWrite write(Engine admitting) {
         var payload = CreateDatabase.newBuilder().setDatabase("db").build().toByteString().asReadOnlyByteBuffer();
-        var write = new OwnWrite(admitting.log(), ParsedEntry.of(EntryType.CREATE_DATABASE.getNumber(), 1, payload), RequestMemory.unbounded());
+        var write = new OwnWrite(admitting.log(), EntryDecoder.parse(EntryType.CREATE_DATABASE.getNumber(), 1, payload), RequestMemory.unbounded());
         loop.later(() -> member.write(FENCE, write, null, 1, System.nanoTime() + Duration.ofMinutes(1).toNanos()));
         return write;
     }

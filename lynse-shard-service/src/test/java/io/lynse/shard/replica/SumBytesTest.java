@@ -3,9 +3,9 @@ package io.lynse.shard.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lynse.engine.StateSum;
 import io.lynse.model.CollectionId;
 import io.lynse.storage.dataset.RowSum;
+import io.lynse.storage.dataset.StateSum;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
-import io.lynse.engine.GivenCheckpoint;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Rows;
 import io.lynse.storage.snapshot.CopyContents;
+import io.lynse.storage.snapshot.GivenCheckpoint;
 import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class CatchUpIT {
         source = new FilledEngine(temporary.resolve("source"));
         taker = Engine.open(EngineSettings.of(temporary.resolve("taker")));
         given = new GivenFiles(source.engine::give, CatchUpSettings.DEFAULT, System::nanoTime);
-        catchUp = new CatchUp(taker, CatchUpSettings.DEFAULT);
+        catchUp = new CatchUp(taker.storage(), CatchUpSettings.DEFAULT);
     }
 
     @AfterEach
@@ -217,7 +217,7 @@ class CatchUpIT {
         var now = new AtomicLong();
         given.close();
         given = new GivenFiles(source.engine::give, hasty, now::get);
-        catchUp = new CatchUp(taker, hasty);
+        catchUp = new CatchUp(taker.storage(), hasty);
         var giver = new Faulty((_, _, _) -> {});
         installed(fetched(giver));
         for (int time = 0; time < 3; time++) {

@@ -1,10 +1,8 @@
 package io.lynse.storage.disk;
 
 import io.lynse.error.LynseError;
+import io.lynse.storage.resource.TaskGroup;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +24,7 @@ public final class DiskGuard implements AutoCloseable {
     private final Watermarks marks;
     private final Runnable onShortage;
     private final Runnable onRoom;
-    private final ScheduledExecutorService clock =
-            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("lynse-disk").factory());
+    private final TaskGroup tasks;
 
     private volatile DiskLevel level = DiskLevel.OK;
     private volatile long free = Long.MAX_VALUE;
@@ -38,16 +35,18 @@ public final class DiskGuard implements AutoCloseable {
      * @param onShortage frees what can be freed: run whenever the level gets worse, on an exhausted disk too
      * @param onRoom     goes on with what a full disk has stopped: run when the disk is no longer full, and every 10 seconds while it is not
      */
-    public DiskGuard(DiskSpace disk, Watermarks marks, Runnable onShortage, Runnable onRoom) {
+    public DiskGuard(DiskSpace disk, Watermarks marks, Runnable onShortage, Runnable onRoom, TaskGroup tasks) {
+        this.tasks = tasks;
         this.disk = disk;
         this.marks = marks;
         this.onShortage = onShortage;
         this.onRoom = onRoom;
     }
 
+    /** Checks the disk now, and then periodically until the guard is closed. */
     public void start() {
         look();
-        clock.scheduleWithFixedDelay(this::look, INTERVAL.toNanos(), INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        tasks.schedule(this::start, INTERVAL);
     }
 
     public DiskLevel level() {
@@ -99,6 +98,6 @@ public final class DiskGuard implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        clock.shutdownNow();
+        tasks.close();
     }
 }

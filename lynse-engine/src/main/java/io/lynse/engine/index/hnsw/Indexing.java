@@ -1,23 +1,27 @@
 package io.lynse.engine.index.hnsw;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import io.lynse.storage.resource.TaskGroup;
+import io.lynse.storage.resource.TaskPool;
 
 /**
- * What the collections of a node share for their indexes: the turns of {@link GraphBuilds}, and one thread that follows up on merges,
- * because the thread that merged must wait for nothing.
+ * Connects the collections of one engine to the shared {@link GraphBuilds}. It runs the follow-up work of a merge on
+ * another thread, because the merge thread must not block.
  */
 public final class Indexing implements AutoCloseable {
 
     private final GraphBuilds builds;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("lynse-index").factory());
+    private final TaskGroup tasks;
     private volatile Runnable built = () -> {};
 
+    /** Uses a private thread. */
     public Indexing(GraphBuilds builds) {
+        this(builds, TaskPool.fixed("lynse-index", 1).exclusiveGroup());
+    }
+
+    /** @param tasks is closed together with this */
+    public Indexing(GraphBuilds builds, TaskGroup tasks) {
         this.builds = builds;
+        this.tasks = tasks;
     }
 
     public GraphBuilds builds() {
@@ -36,20 +40,14 @@ public final class Indexing implements AutoCloseable {
 
     /** Runs the task soon; not at all when the node is stopping. */
     private void followUp(Runnable task) {
-        try {
-            thread.execute(task);
-        } catch (RejectedExecutionException stopping) {
-            // The next start finds the merge's files, or merges again.
-        }
+        // If the task is cancelled, the next start finds the merged files or merges again.
+        tasks.execute(task);
     }
 
     /** As {@link #followUp}, when {@link GraphMerges#PAUSE} is over. */
     private void afterPause(Runnable task) {
-        try {
-            thread.schedule(task, GraphMerges.PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopping) {
-            // The next start merges again.
-        }
+        // If the task is cancelled, the next start merges again.
+        tasks.schedule(task, GraphMerges.PAUSE);
     }
 
     /** Has the task run after every merge of a collection, and again when one could not write and the pause is over. */
@@ -69,6 +67,6 @@ public final class Indexing implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        tasks.close();
     }
 }

@@ -38,7 +38,7 @@ final class BestRows {
     }
 
     /** Empties the heap, best first. */
-    TopRows drain(Metric metric) {
+    SegmentHits drain(Metric metric) {
         int count = size;
         for (int end = count - 1; end > 0; end--) {
             swap(0, end);
@@ -47,7 +47,7 @@ final class BestRows {
         size = 0;
         var scores = new float[count];
         for (int i = 0; i < count; i++) scores[i] = ExactScore.badness(metric, badness[i]);
-        return new TopRows(Arrays.copyOf(rows, count), scores);
+        return new SegmentHits(Arrays.copyOf(rows, count), scores);
     }
 
     private void grow() {

@@ -67,26 +67,26 @@ public final class FlatScanner {
      * @param query finite, as long as the segment's dimension
      * @throws IllegalArgumentException if it is not as long
      */
-    public TopRows search(SegmentVectors segment, float[] query, ScanOptions options) {
+    public SegmentHits search(SegmentVectors segment, float[] query, ScanOptions options) {
         return searchAll(segment, List.of(query), options).getFirst();
     }
 
     /** The best rows for each of several queries, in their order, in one pass over the segment. */
-    public List<TopRows> searchAll(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
+    public List<SegmentHits> searchAll(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
         for (float[] query : queries) {
             if (query.length != segment.dimension()) {
                 throw new IllegalArgumentException("query of dimension " + query.length + ", segment of " + segment.dimension());
             }
         }
         if (queries.isEmpty()) return List.of();
-        if (options.k() == 0 || segment.rows() == 0) return queries.stream().map(query -> TopRows.NONE).toList();
+        if (options.k() == 0 || segment.rows() == 0) return queries.stream().map(query -> SegmentHits.NONE).toList();
         boolean direct = segment.rows() <= DIRECT_ROWS_MAX || options.k() >= segment.rows() / DIRECT_SHARE && isUnbounded(options);
         return direct ? eachRow(segment, queries, options) : twoPasses(segment, queries.toArray(float[][]::new), options);
     }
 
     /** Scores the given rows only, for a filter that leaves few; accept is not asked, the floor is. */
-    public TopRows searchRows(SegmentVectors segment, int[] rows, float[] query, ScanOptions options) {
-        if (options.k() == 0) return TopRows.NONE;
+    public SegmentHits searchRows(SegmentVectors segment, int[] rows, float[] query, ScanOptions options) {
+        if (options.k() == 0) return SegmentHits.NONE;
         var rescorer = new Rescorer(segment, query, options);
         for (int row : rows) rescorer.add(row);
         return rescorer.best();
@@ -96,18 +96,18 @@ public final class FlatScanner {
         return options.floor().badness(options.metric()) == Double.POSITIVE_INFINITY;
     }
 
-    private List<TopRows> eachRow(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
+    private List<SegmentHits> eachRow(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
         int[] rows = IntStream.range(0, segment.rows()).filter(options.accept()::accepts).toArray();
         return queries.stream().map(query -> searchRows(segment, rows, query, options)).toList();
     }
 
-    private List<TopRows> twoPasses(SegmentVectors segment, float[][] queries, ScanOptions options) {
+    private List<SegmentHits> twoPasses(SegmentVectors segment, float[][] queries, ScanOptions options) {
         Int8Copy copy = segment.copy();
         var codes = new QueryCodes[queries.length];
         Arrays.setAll(codes, i -> QueryCodes.of(queries[i], copy, options.metric()));
         List<GroupScan> scans = scan(copy, codes, queries, options);
 
-        var answers = new TopRows[queries.length];
+        var answers = new SegmentHits[queries.length];
         var next = new AtomicInteger();
         Workers.run(executor, Math.min(workersMax, queries.length), () -> {
             for (int i = next.getAndIncrement(); i < queries.length; i = next.getAndIncrement()) {
@@ -143,7 +143,7 @@ public final class FlatScanner {
     }
 
     /** First the k that look best, since their true scores give the limit for the others. */
-    private static TopRows rescore(SegmentVectors segment, float[] query, Candidates candidates, ScanOptions options) {
+    private static SegmentHits rescore(SegmentVectors segment, float[] query, Candidates candidates, ScanOptions options) {
         var rescorer = new Rescorer(segment, query, options);
         double likely = candidates.limit();
         for (int i = 0; i < candidates.size(); i++) {

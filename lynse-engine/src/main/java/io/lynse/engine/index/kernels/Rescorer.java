@@ -69,7 +69,7 @@ final class Rescorer {
         return Math.min(floor, best.limit());
     }
 
-    TopRows best() {
+    SegmentHits best() {
         flush();
         return best.drain(metric);
     }

@@ -9,7 +9,7 @@ final class BruteForce {
 
     private BruteForce() {}
 
-    static TopRows search(float[][] rows, float[] query, ScanOptions options) {
+    static SegmentHits search(float[][] rows, float[] query, ScanOptions options) {
         var scores = new float[rows.length];
         for (int i = 0; i < rows.length; i++) scores[i] = (float) score(options.metric(), query, rows[i]);
         int[] best = IntStream.range(0, rows.length)
@@ -25,7 +25,7 @@ final class BruteForce {
                 .toArray();
         var bestScores = new float[best.length];
         for (int i = 0; i < best.length; i++) bestScores[i] = scores[best[i]];
-        return new TopRows(best, bestScores);
+        return new SegmentHits(best, bestScores);
     }
 
     static double score(Metric metric, float[] query, float[] row) {

@@ -61,7 +61,7 @@ class FlatScannerPropertyTest {
                 for (int round = 0; round < 3; round++) {
                     List<float[]> queries = queries(shape, random, rows, dimension);
                     ScanOptions options = options(random, metric, count, shuffled, rows, queries);
-                    List<TopRows> found = new FlatScanner(executor, 1 + random.nextInt(2)).searchAll(segment, queries, options);
+                    List<SegmentHits> found = new FlatScanner(executor, 1 + random.nextInt(2)).searchAll(segment, queries, options);
                     assertThat(found).hasSize(queries.size());
                     for (int i = 0; i < queries.size(); i++) {
                         assertSame(found.get(i), BruteForce.search(rows, queries.get(i), options), dimension + "-d " + options);
@@ -82,7 +82,7 @@ class FlatScannerPropertyTest {
         for (int i = 0; i < 19; i++) queries.add(Shape.UNIT.row(random, dimension, i));
         try (var segment = Segments.of(ElementType.FLOAT32, rows, dimension, 4)) {
             var options = new ScanOptions(metric, 25).accept(row -> row % 3 != 0);
-            List<TopRows> found = new FlatScanner(executor, 3).searchAll(segment, queries, options);
+            List<SegmentHits> found = new FlatScanner(executor, 3).searchAll(segment, queries, options);
             for (int i = 0; i < queries.size(); i++) {
                 assertSame(found.get(i), BruteForce.search(rows, queries.get(i), options), options.toString());
             }
@@ -154,7 +154,7 @@ class FlatScannerPropertyTest {
         return order;
     }
 
-    private static void assertSame(TopRows found, TopRows expected, String what) {
+    private static void assertSame(SegmentHits found, SegmentHits expected, String what) {
         assertThat(found.rows()).as(what).isEqualTo(expected.rows());
         // By bits, but for the two zeros, which are one score.
         assertThat(found.scores()).as(what).usingComparatorWithPrecision(0f).containsExactly(expected.scores());

@@ -75,9 +75,9 @@ class LuceneSegmentIT {
                 ScanOptions options = new ScanOptions(metric, 12).accept(live);
                 List<float[]> queries = new ArrayList<>();
                 for (int i = 0; i < 6; i++) queries.add(Shape.gaussian(random, DIMENSION, 1));
-                List<TopRows> found = FlatScanner.onOneThread().searchAll(vectors, queries, options);
+                List<SegmentHits> found = FlatScanner.onOneThread().searchAll(vectors, queries, options);
                 for (int i = 0; i < queries.size(); i++) {
-                    TopRows expected = BruteForce.search(rows, queries.get(i), options);
+                    SegmentHits expected = BruteForce.search(rows, queries.get(i), options);
                     assertThat(found.get(i).rows()).as(metric.name()).isEqualTo(expected.rows());
                     assertThat(found.get(i).scores()).as(metric.name()).isEqualTo(expected.scores());
                 }

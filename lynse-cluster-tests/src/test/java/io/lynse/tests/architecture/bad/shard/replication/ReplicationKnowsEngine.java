@@ -1,0 +1,9 @@
+package io.lynse.tests.architecture.bad.shard.replication;
+
+import io.lynse.tests.architecture.bad.engine.Engine;
+
+public final class ReplicationKnowsEngine {
+    Object see() {
+        return Engine.class;
+    }
+}

@@ -1,0 +1,9 @@
+package io.lynse.tests.architecture.bad.storage;
+
+import io.grpc.Status;
+
+public final class StorageWithGrpc {
+    Object see() {
+        return Status.class;
+    }
+}

@@ -1,0 +1,9 @@
+package io.lynse.tests.architecture.bad.storage;
+
+import org.springframework.context.ApplicationContext;
+
+public final class StorageWithSpring {
+    Object see() {
+        return ApplicationContext.class;
+    }
+}

@@ -1,0 +1,9 @@
+package io.lynse.tests.architecture.bad.storage;
+
+import io.lynse.model.Vectors;
+
+public final class StorageWithVectors {
+    Object see() {
+        return Vectors.class;
+    }
+}

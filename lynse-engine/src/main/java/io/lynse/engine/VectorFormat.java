@@ -1,0 +1,87 @@
+package io.lynse.engine;
+
+import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.engine.catalog.CatalogCodec;
+import io.lynse.engine.catalog.CatalogImage;
+import io.lynse.engine.collection.Collection;
+import io.lynse.engine.flush.FoldObserver;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.Lsn;
+import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.dataset.DatasetCatalog;
+import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.entry.Decoded;
+import io.lynse.wire.v1.CatalogState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** The entries, the catalog and the Lucene files of vector collections, for storage. */
+final class VectorFormat implements DatasetFormat {
+
+    private final EngineSettings settings;
+    private final EngineResources resources;
+    private final FoldObserver observer;
+
+    VectorFormat(EngineSettings settings, EngineResources resources, FoldObserver observer) {
+        this.settings = settings;
+        this.resources = resources;
+        this.observer = observer;
+    }
+
+    @Override
+    public boolean supports(int type, int version) {
+        return !EntryDecoder.isUnknown(type, version);
+    }
+
+    @Override
+    public Decoded decodeEntry(int type, int version, ByteBuffer payload) {
+        return EntryDecoder.decode(type, version, payload);
+    }
+
+    @Override
+    public DatasetCatalog emptyCatalog() {
+        return CatalogImage.EMPTY;
+    }
+
+    @Override
+    public DatasetCatalog decodeCatalog(CatalogState state) {
+        return CatalogCodec.decode(state);
+    }
+
+    @Override
+    public Dataset open(DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
+        var dataset = new VectorDataset(directory, (CatalogImage) catalog, settings, resources, observer);
+        try {
+            dataset.openCollections(flushed);
+            return dataset;
+        } catch (RuntimeException failure) {
+            try {
+                dataset.close();
+            } catch (RuntimeException closeFailure) {
+                failure.addSuppressed(closeFailure);
+            }
+            throw failure;
+        }
+    }
+
+    @Override
+    public void restoreCommit(Path folder, long generation, Lsn committed) {
+        Collection.goBack(folder, generation, committed);
+    }
+
+    @Override
+    public void deleteFolder(Path folder) {
+        Collection.delete(folder);
+    }
+
+    @Override
+    public void verifyFolder(Path folder, DatasetCatalog catalog, CollectionId id, Lsn flushed, BooleanSupplier cancelled) throws IOException {
+        CollectionInfo info = catalog.describe(id).orElseThrow();
+        Collection.check(folder, info.dimension(), info.elementType(), flushed, cancelled);
+    }
+}

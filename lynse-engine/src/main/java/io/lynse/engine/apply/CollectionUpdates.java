@@ -1,0 +1,162 @@
+package io.lynse.engine.apply;
+
+import io.lynse.engine.catalog.CatalogImage;
+import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.OpenCollections;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Ids;
+import io.lynse.model.IndexMode;
+import io.lynse.model.Lsn;
+import io.lynse.model.RowBatch;
+import io.lynse.storage.dataset.CollectionUnavailableException;
+import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.entry.Applied.CollectionChanged;
+import io.lynse.storage.entry.Applied.DatabaseChanged;
+import io.lynse.storage.entry.Applied.KeyClaimed;
+import io.lynse.storage.entry.Applied.Refused;
+import io.lynse.storage.entry.Applied.Result;
+import io.lynse.storage.entry.Applied.RowsCompacted;
+import io.lynse.storage.entry.Applied.RowsMarked;
+import io.lynse.storage.entry.Applied.RowsWritten;
+
+/**
+ * Applies entries to the catalog and to the vector collections. Only the apply thread changes them; any thread may read
+ * the catalog. See {@link Dataset#apply} for the contract.
+ */
+public final class CollectionUpdates {
+
+    private final OpenCollections collections;
+    private volatile CatalogImage catalog;
+
+    public CollectionUpdates(OpenCollections collections, CatalogImage catalog) {
+        this.collections = collections;
+        this.catalog = catalog;
+    }
+
+    public CatalogImage catalog() {
+        return catalog;
+    }
+
+    /** Applies an entry that the catalog already includes. Only its collection may lack it. */
+    public Result reapply(Lsn lsn, Entry entry) {
+        return switch (entry) {
+            case Entry.WriteRows _, Entry.MarkRows _, Entry.Compact _ -> apply(lsn, entry);
+            case Entry.CreateDatabase _, Entry.DropDatabase _, Entry.CreateCollection _, Entry.DropCollection _,
+                    Entry.UpdateCollection _, Entry.ClaimKey _, Entry.SumRows _, Entry.Malformed _ -> new DatabaseChanged();
+        };
+    }
+
+    public Result apply(Lsn lsn, Entry entry) {
+        try {
+            return switch (entry) {
+                case Entry.WriteRows(var id, var batch, var clock) -> write(lsn, id, batch, clock);
+                case Entry.MarkRows(var id, var ids, var deleted) -> {
+                    Collection collection = collections.get(id);
+                    if (!collection.holds(lsn)) collection.mark(lsn, ids, deleted);
+                    yield new RowsMarked();
+                }
+                case Entry.Compact(var id) -> {
+                    Collection collection = collections.get(id);
+                    yield new RowsCompacted(collection.holds(lsn) ? 0 : collection.compact(lsn));
+                }
+                case Entry.ClaimKey(var ids) -> new KeyClaimed(ids);
+                case Entry.SumRows() -> new DatabaseChanged(); // nothing was to be done
+                case Entry.Malformed(var error) -> new Refused(error);
+                case Entry.CreateDatabase(var database) -> createDatabase(database);
+                case Entry.DropDatabase(var database, long below) -> dropDatabase(lsn, database, below);
+                case Entry.CreateCollection create -> createCollection(lsn, create);
+                case Entry.DropCollection(var id) -> dropCollection(lsn, id);
+                case Entry.UpdateCollection update -> updateCollection(update);
+            };
+        } catch (LynseException refused) {
+            if (refused.getCause() instanceof CollectionUnavailableException unavailable) throw unavailable;
+            return new Refused(refused.error());
+        }
+    }
+
+    private Result write(Lsn lsn, CollectionId id, RowBatch batch, long clock) {
+        CollectionRecord record = record(id);
+        Collection collection = collections.get(id);
+        if (collection.holds(lsn)) return new RowsWritten(Ids.NONE);
+        int dimension = record.dimensionAt(lsn);
+        int given = batch.vectors().dimension();
+        if (batch.count() > 0 && dimension > 0 && given != dimension) {
+            throw refused("vectors", "Dimension mismatch: expected " + dimension + ", got " + given);
+        }
+        var ids = collection.write(lsn, batch, clock);
+        if (batch.count() > 0 && record.info().dimension() == 0) catalog = catalog.with(record.withDimension(given, lsn));
+        return new RowsWritten(ids);
+    }
+
+    private Result createDatabase(String database) {
+        if (!catalog.hasDatabase(database)) catalog = catalog.withDatabase(database);
+        return new DatabaseChanged();
+    }
+
+    private Result dropDatabase(Lsn lsn, String database, long below) {
+        for (CollectionInfo info : catalog.collections(database)) {
+            if (info.id().value() < below) dropCollection(lsn, info.id());
+        }
+        boolean emptied = catalog.hasDatabase(database) && catalog.collections(database).isEmpty();
+        if (emptied) catalog = catalog.withoutDatabase(database);
+        return new DatabaseChanged();
+    }
+
+    private Result createCollection(Lsn lsn, Entry.CreateCollection create) {
+        CollectionName name = create.name();
+        if (!catalog.hasDatabase(name.database())) throw new LynseException(new LynseError.NotFound("database", name.database()));
+        CollectionId id = create.id() != null ? create.id() : new CollectionId(catalog.nextId());
+        CollectionRecord sameId = catalog.record(id);
+        // A retry: its answer may have been lost on the way.
+        if (sameId != null && sameId.info().name().equals(name)) return new CollectionChanged(sameId.info());
+        if (sameId != null || !catalog.isUnused(id)) {
+            throw new LynseException(new LynseError.Conflict("collection id " + id + " was given to another collection"));
+        }
+        if (catalog.find(name).isPresent()) throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
+        create.spec().requirePossible();
+        var info = new CollectionInfo(
+                id, name, create.spec().dimension(), create.spec().elementType(), create.spec().description(), create.mode());
+        var record = new CollectionRecord(info, create.parameters(), lsn, Lsn.NONE);
+        collections.open(record, Lsn.NONE);
+        catalog = catalog.with(record);
+        return new CollectionChanged(info);
+    }
+
+    private Result dropCollection(Lsn lsn, CollectionId id) {
+        CollectionRecord record = catalog.record(id);
+        if (record != null) collections.drop(record, lsn);
+        catalog = catalog.without(id);
+        return new DatabaseChanged();
+    }
+
+    private Result updateCollection(Entry.UpdateCollection update) {
+        CollectionRecord record = record(update.id());
+        if (update.description() != null) record = record.withDescription(update.description());
+        Entry.IndexChange index = update.index();
+        if (index != null) {
+            IndexMode mode = index.mode();
+            if (mode != null && mode.approximate() && !index.evenIfEmpty() && collections.get(update.id()).counts().rows() == 0) {
+                throw new LynseException(new LynseError.EmptyCollection(record.info().name().collection()));
+            }
+            record = record.withIndex(mode, index.parameters());
+        }
+        catalog = catalog.with(record);
+        if (index != null) collections.index(record);
+        return new CollectionChanged(record.info());
+    }
+
+    private CollectionRecord record(CollectionId id) {
+        CollectionRecord record = catalog.record(id);
+        if (record == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        return record;
+    }
+
+    private static LynseException refused(String field, String reason) {
+        return new LynseException(LynseError.invalid(field, reason));
+    }
+}

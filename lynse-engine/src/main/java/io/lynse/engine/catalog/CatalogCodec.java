@@ -1,0 +1,69 @@
+package io.lynse.engine.catalog;
+
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.IndexMode;
+import io.lynse.model.IndexParameters;
+import io.lynse.model.Lsn;
+import io.lynse.wire.IndexWire;
+import io.lynse.wire.Wire;
+import io.lynse.wire.v1.CatalogCollection;
+import io.lynse.wire.v1.CatalogState;
+import io.lynse.wire.v1.SkippedCollectionIds;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** Converts a {@link CatalogImage} to and from its fields in the catalog file. */
+public final class CatalogCodec {
+
+    private CatalogCodec() {}
+
+    static void encode(CatalogImage catalog, CatalogState.Builder out) {
+        out.setNextCollectionId(catalog.nextId()).addAllDatabases(catalog.databases());
+        for (CollectionRecord record : catalog.records()) out.addCollections(message(record));
+        for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
+            out.addSkippedCollectionIds(SkippedCollectionIds.newBuilder().setStart(range.start()).setEnd(range.end()));
+        }
+    }
+
+    /** Throws a {@link RuntimeException} if the message is not a valid catalog. */
+    public static CatalogImage decode(CatalogState state) {
+        var records = new ArrayList<CollectionRecord>();
+        for (CatalogCollection each : state.getCollectionsList()) {
+            var info = new CollectionInfo(
+                    new CollectionId(each.getCollectionId()),
+                    new CollectionName(each.getDatabase(), each.getCollection()),
+                    each.getDimension(),
+                    Wire.elementType(each.getElementType()),
+                    each.hasDescription() ? each.getDescription() : null,
+                    each.hasIndexMode() ? IndexMode.parse(each.getIndexMode()).orElseThrow() : null);
+            records.add(new CollectionRecord(
+                    info, parameters(info.indexMode(), each.getIndexParameters()), new Lsn(each.getCreatedLsn()), new Lsn(each.getDimensionLsn())));
+        }
+        var skipped = new SkippedIds(state.getSkippedCollectionIdsList().stream().map(range -> new SkippedIds.Range(range.getStart(), range.getEnd())).toList());
+        return CatalogImage.of(state.getDatabasesList(), records, state.getNextCollectionId(), skipped);
+    }
+
+    private static CatalogCollection message(CollectionRecord record) {
+        CollectionInfo info = record.info();
+        var out = CatalogCollection.newBuilder()
+                .setCollectionId(info.id().value())
+                .setDatabase(info.name().database())
+                .setCollection(info.name().collection())
+                .setDimension(info.dimension())
+                .setElementType(Wire.elementType(info.elementType()))
+                .setIndexParameters(IndexWire.message(record.indexParameters()))
+                .setCreatedLsn(record.created().value())
+                .setDimensionLsn(record.dimensionFixed().value());
+        String description = info.description();
+        if (description != null) out.setDescription(description);
+        IndexMode mode = info.indexMode();
+        if (mode != null) out.setIndexMode(mode.text());
+        return out.build();
+    }
+
+    private static IndexParameters parameters(@Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters given) {
+        return mode == null ? IndexParameters.NONE : IndexWire.parameters(mode, given);
+    }
+}

@@ -1,0 +1,305 @@
+package io.lynse.engine.collection;
+
+import io.lynse.engine.catalog.CatalogImage;
+import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.flush.Folds;
+import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.engine.index.hnsw.Indexing;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.CollectionId;
+import io.lynse.model.Lsn;
+import io.lynse.storage.dataset.CollectionUnavailableException;
+import io.lynse.storage.dataset.CommitPin;
+import io.lynse.storage.dataset.DatasetFiles;
+import io.lynse.storage.dataset.StoredCollection;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.disk.DiskFull;
+import io.lynse.storage.resource.TaskGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The collections of this node by id, and their folders: one each, named by the id, so nothing that a client sends ever
+ * becomes a path. One that cannot be opened is kept with its reason and does not stop the others. Collections come and go on
+ * the applying thread; lookups are for all.
+ */
+public final class OpenCollections implements DatasetFiles, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(OpenCollections.class);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    private record Broken(CollectionUnavailableException why, Lsn folded) {}
+
+    private record Dropped(Lsn created, Lsn lsn, Path folder) {}
+
+    private final Path root;
+    private final Folds folds;
+    private final Indexing indexing;
+    private final long verifyAtOnceBytes;
+    private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
+    private final Map<CollectionId, Broken> broken = new ConcurrentHashMap<>();
+    private final Map<CollectionId, Lsn> behind = new ConcurrentHashMap<>(); // opened again with what their files hold, and not yet given what is applied
+    private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
+    private volatile boolean closed;
+
+    public OpenCollections(Path root, Folds folds, Indexing indexing, long verifyAtOnceBytes) {
+        this.root = root;
+        this.verifyAtOnceBytes = verifyAtOnceBytes;
+        this.folds = folds;
+        this.indexing = indexing;
+    }
+
+    public Path folder(CollectionId id) {
+        return root.resolve(id.toString());
+    }
+
+    /** @param folded the files hold every entry up to here; {@link Lsn#NONE}: there may be none */
+    public void open(CollectionRecord record, Lsn folded) {
+        CollectionId id = record.info().id();
+        try {
+            open.put(id, Collection.open(
+                    folder(id), id, record.info().dimension(), record.info().elementType(), record.created(), folded, folds,
+                    HnswIndex.of(record.info().indexMode(), record.indexParameters()), indexing, verifyAtOnceBytes));
+        } catch (CollectionUnavailableException why) {
+            markUnavailable(id, folded, why);
+        }
+    }
+
+    @Override
+    public void markUnavailable(CollectionId id, Lsn folded, CollectionUnavailableException why) {
+        broken.put(id, new Broken(why, folded)); // first: who looks for it must not be told that there is none
+        Collection was = open.remove(id);
+        if (was != null) was.close();
+        log.atError().addKeyValue("collection", id).addKeyValue("path", folder(id)).setCause(why).log("collection unavailable");
+    }
+
+    /** Whether a collection answers nothing because its files found no room on the disk. */
+    public boolean anyWantsRoom() {
+        return open.values().stream().anyMatch(found -> DiskFull.is(found.failure())) || broken.values().stream().anyMatch(found -> DiskFull.is(found.why));
+    }
+
+    /**
+     * Opens those collections again, as a restart would: what their files lack must then be applied again.
+     *
+     * @param applied the last applied entry
+     * @return the last entry that each of them holds
+     */
+    public Lsn reopenForRoom(CatalogImage catalog, Lsn applied) {
+        Lsn held = applied;
+        for (CollectionRecord record : catalog.records()) {
+            CollectionId id = record.info().id();
+            Collection was = open.get(id);
+            Broken why = broken.get(id);
+            if (!DiskFull.is(was != null ? was.failure() : why != null ? why.why : null)) continue;
+            Lsn folded = flushedLsn(id, applied);
+            if (was != null) was.close();
+            behind.put(id, folded);
+            open(record, folded);
+            if (open.containsKey(id)) broken.remove(id);
+            held = Collections.min(List.of(held, new StoredCollection(id, record.created()).covered(appliedLsn(id))));
+            log.atInfo().addKeyValue("collection", id).addKeyValue("folded_lsn", folded).log("collection opened again, the disk has room");
+        }
+        return held;
+    }
+
+    /** What was opened again cannot get what it lacks: without it it must neither be read nor written to files. */
+    public void leftBehind(Throwable why) {
+        behind.forEach((id, folded) -> {
+            if (open.containsKey(id)) markUnavailable(id, folded, new CollectionUnavailableException("its files end at LSN " + folded + " and the log does not give what follows: " + why.getMessage(), why));
+        });
+        behind.clear();
+    }
+
+    /** What was opened again has everything that is applied: it may be read. */
+    public void caughtUp() {
+        behind.clear();
+    }
+
+    /** For a read: never of a state that lacks what was acknowledged. @throws LynseException as {@link #get} */
+    public Collection toRead(CollectionId id) {
+        Collection found = get(id); // first: it may be opened again at this moment
+        if (behind.containsKey(id)) {
+            throw new LynseException(new LynseError.Unavailable("collection " + id + " is being opened again, after the disk was full", RETRY_AFTER));
+        }
+        return found;
+    }
+
+    /** The collection's index is wanted as its record says now. */
+    public void index(CollectionRecord record) {
+        Collection found = open.get(record.info().id());
+        if (found != null) found.want(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
+    }
+
+    /** Closes a dropped collection. Its folder goes when {@link #deleteDroppedFolders} is told that the catalog on disk knows of it. */
+    public void drop(CollectionRecord record, Lsn lsn) {
+        CollectionId id = record.info().id();
+        Collection was = open.remove(id);
+        if (was != null) was.close();
+        broken.remove(id);
+        dropped.add(new Dropped(record.created(), lsn, folder(id)));
+    }
+
+    @Override
+    public void deleteDroppedFolders(Lsn persisted, List<Lsn> held) {
+        for (Dropped gone : List.copyOf(dropped)) {
+            boolean isHeld = held.stream().anyMatch(lsn -> gone.created.compareTo(lsn) <= 0 && lsn.compareTo(gone.lsn) < 0);
+            if (isHeld || gone.lsn.compareTo(persisted) > 0) continue;
+            delete(gone.folder);
+            dropped.remove(gone);
+        }
+    }
+
+    @Override
+    public boolean hasDroppedFolders() {
+        return !dropped.isEmpty();
+    }
+
+    /** Deletes the folders of collections that are not in the catalog on disk: what a crash left of dropped or of new ones. */
+    public void deleteStrays(CatalogImage persisted) {
+        if (!Files.isDirectory(root)) return;
+        Set<String> known = persisted.records().stream().map(record -> record.info().id().toString()).collect(Collectors.toSet());
+        try (Stream<Path> folders = Files.list(root)) {
+            folders.filter(folder -> !known.contains(folder.getFileName().toString())).forEach(OpenCollections::delete);
+        } catch (IOException failure) {
+            throw new EngineOpenException("cannot list " + root + ": " + failure, failure);
+        }
+    }
+
+    /** @throws LynseException NotFound; Unavailable with the reason */
+    public Collection get(CollectionId id) {
+        Collection found = open.get(id);
+        if (found != null) return found;
+        Broken why = broken.get(id);
+        if (why == null && closed) throw new LynseException(new LynseError.Unavailable("the node is stopping, or its copy is being replaced", RETRY_AFTER));
+        if (why == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        throw new LynseException(new LynseError.Unavailable(reason(id, why), RETRY_AFTER), why.why);
+    }
+
+    /** Whether its files failed or not; null: it was never opened, given up or dropped. */
+    @Nullable Collection find(CollectionId id) {
+        return open.get(id);
+    }
+
+    @Override
+    public @Nullable String unavailableReason(CollectionId id) {
+        Collection found = open.get(id);
+        if (found != null) return found.failure() == null ? null : found.failure().getMessage();
+        Broken why = broken.get(id);
+        return why == null ? null : reason(id, why);
+    }
+
+    /** As {@link #unavailableReason}, but not of a collection whose files are sound: it waits for room on the disk, or for a start with enough memory. */
+    public @Nullable String damage(CollectionId id) {
+        Collection found = open.get(id);
+        Broken given = broken.get(id);
+        CollectionUnavailableException why = found != null ? found.failure() : given != null ? given.why : null;
+        return DiskFull.is(why) || isStarved(why) ? null : unavailableReason(id);
+    }
+
+    /** Why a collection answers nothing until this process is started again; null: none is like that. */
+    public @Nullable String starved() {
+        for (Collection each : open.values()) {
+            if (isStarved(each.failure())) return unavailableReason(each.id());
+        }
+        return broken.entrySet().stream().filter(each -> isStarved(each.getValue().why)).findFirst().map(each -> reason(each.getKey(), each.getValue())).orElse(null);
+    }
+
+    /** There was no memory for it, say: its files have all that they had. */
+    private static boolean isStarved(@Nullable CollectionUnavailableException why) {
+        return why != null && why.getCause() instanceof Error;
+    }
+
+    public List<Collection> all() {
+        return List.copyOf(open.values());
+    }
+
+    /** Those whose files are still being looked at. */
+    public List<CollectionId> verifying() {
+        return open.values().stream().filter(Collection::isVerifying).map(Collection::id).toList();
+    }
+
+    /** Looks at the checksums of the large ones in the background, one after the other. */
+    public void verify(TaskGroup tasks) {
+        List<Collection> large = open.values().stream().filter(Collection::isVerifying).toList();
+        if (large.isEmpty()) return;
+        tasks.execute(() -> large.forEach(Collection::verify));
+    }
+
+    @Override
+    public Lsn flushedLsn(CollectionId id, Lsn applied) {
+        Collection found = open.get(id);
+        if (found != null) return found.foldedUpTo(applied);
+        Broken why = broken.get(id);
+        return why == null ? Lsn.NONE : why.folded;
+    }
+
+    @Override
+    public Lsn appliedLsn(CollectionId id) {
+        Collection found = open.get(id);
+        return found != null ? found.applied() : flushedLsn(id, Lsn.NONE);
+    }
+
+    @Override
+    public Lsn committedLsn(CollectionId id) {
+        Collection found = open.get(id);
+        return found == null ? Lsn.NONE : found.committed();
+    }
+
+    @Override
+    public void prepareCommits(Lsn applied) {
+        for (Collection collection : all()) collection.prepareCommit(applied);
+    }
+
+    @Override
+    public void finishCommits() {
+        for (Collection collection : all()) collection.finishCommit();
+    }
+
+    @Override
+    public @Nullable Lsn pinCommit(CollectionId id, Lsn applied, Map<CollectionId, CommitPin> pins) {
+        Collection collection = find(id);
+        if (collection == null) return unavailableReason(id) == null ? null : flushedLsn(id, applied);
+        CommitPin pin = collection.pinCommit();
+        if (pin != null) pins.put(id, pin);
+        else if (find(id) == null) return null;
+        return collection.foldedUpTo(applied);
+    }
+
+    @Override
+    public void close() {
+        closed = true; // before: who looks for one must not be told that there is none
+        open.values().forEach(Collection::close);
+        open.clear();
+        indexing.close();
+    }
+
+    private static String reason(CollectionId id, Broken broken) {
+        String remedy = DiskFull.is(broken.why)
+                ? "; it is opened again when the disk has room"
+                : isStarved(broken.why) ? "; restart the node to read its files again"
+                : "; its files are left as they are: restore the directory of the node from a copy, or drop the collection; the others are served";
+        return "collection " + id + " is unavailable on this node: " + broken.why.getMessage() + remedy;
+    }
+
+    private static void delete(Path folder) {
+        try {
+            Collection.delete(folder);
+        } catch (RuntimeException failure) {
+            log.atWarn().addKeyValue("path", folder).setCause(failure).log("folder of a dropped collection not deleted, the next start tries again");
+        }
+    }
+}

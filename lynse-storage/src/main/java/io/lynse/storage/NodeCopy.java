@@ -1,0 +1,212 @@
+package io.lynse.storage;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Lsn;
+import io.lynse.model.NodeId;
+import io.lynse.storage.apply.ReplicatedLog;
+import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.GivenUp;
+import io.lynse.storage.resource.StorageResources;
+import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.IncomingCopy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The local replica, as replication uses it. It holds the data directory for its whole life. The {@link Store} in it is
+ * absent while the replica is quarantined, and is replaced when a snapshot is installed. Thread-safe.
+ */
+public final class NodeCopy implements AutoCloseable {
+
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(1); // it has to be replaced
+
+    private volatile OpenedDirectory opened; // changes with the lock of this
+    private @Nullable IncomingCopy incoming;
+    private boolean closed;
+
+    private NodeCopy(OpenedDirectory opened) {
+        this.opened = opened;
+    }
+
+    /**
+     * Opens a data directory and replays its log up to the last committed entry. If the log or the catalog is corrupt,
+     * the replica opens in {@linkplain #quarantineReason quarantine}.
+     *
+     * @param resources shared with other replicas; closing this replica leaves them running
+     * @throws EngineOpenException if the directory is locked, foreign, inaccessible, or written by a newer version
+     */
+    public static NodeCopy open(StorageSettings settings, DatasetFormat format, StorageResources resources) {
+        return new NodeCopy(OpenedDirectory.open(new OpenedDirectory.Ways(settings, format, resources)));
+    }
+
+    public NodeId nodeId() {
+        return opened.directory().nodeId();
+    }
+
+    public Path directory() {
+        return opened.directory().path();
+    }
+
+    /** Returns why the replica serves nothing and what to do about it, or null if it is serving. */
+    public @Nullable String quarantineReason() {
+        return opened.quarantine();
+    }
+
+    /** Returns the store, or null in quarantine. */
+    public @Nullable Store storeIfOpen() {
+        return opened.store();
+    }
+
+    /** Returns the log. It is a different object after {@link #install}. Throws Unavailable in quarantine. */
+    public ReplicatedLog log() {
+        return served().replicatedLog;
+    }
+
+    /** Returns the last appended entry, or {@link Lsn#NONE} in quarantine. */
+    public Lsn lastLsn() {
+        Store store = storeIfOpen();
+        return store == null ? Lsn.NONE : store.wal.lastLsn();
+    }
+
+    /** Returns the last applied entry, or {@link Lsn#NONE} in quarantine. */
+    public Lsn appliedLsn() {
+        Store store = storeIfOpen();
+        return store == null ? Lsn.NONE : store.applier.appliedLsn();
+    }
+
+    /** Returns the clock value of the largest order stamp ever applied, or 0. A hybrid clock must stay ahead of it. */
+    public long largestStamp() {
+        Store store = storeIfOpen();
+        return store == null ? 0 : store.applier.state().largestStamp();
+    }
+
+    /** Returns why writes, to all collections or to some, have stopped until the next restart, or null. */
+    public @Nullable String writeFailure() {
+        OpenedDirectory now = opened;
+        Store store = now.store();
+        if (store == null) return now.quarantine();
+        String stopped = store.applying.failure();
+        return stopped != null ? stopped : store.dataset.restartReason();
+    }
+
+    /** Returns {@link Dataset#corruptCollections}, or an empty map in quarantine. */
+    public SortedMap<CollectionName, String> corruptCollections() {
+        Store store = storeIfOpen();
+        return store == null ? new TreeMap<>(Comparator.comparing(CollectionName::toString)) : store.dataset.corruptCollections();
+    }
+
+    /**
+     * Requests a full scrub. The future completes if all data is intact. It never completes if data is corrupt or the
+     * replica is closed.
+     */
+    public CompletableFuture<Void> requestScrub() {
+        return served().scrubber.readAgain();
+    }
+
+    /** Fails the writes that are waiting for space on a full disk. Call it before closing. */
+    public void stopWaitingForDiskSpace() {
+        Store store = storeIfOpen();
+        if (store != null) store.wal.waitForRoomNoLonger();
+    }
+
+    /** Returns why this replica was abandoned, or null. The state survives restarts until a snapshot is installed. */
+    public @Nullable GivenUp abandonment() {
+        return opened.givenUp();
+    }
+
+    /** Returns the store. Throws Unavailable if there is a {@link #quarantineReason}. */
+    public Store served() {
+        OpenedDirectory now = opened;
+        if (now.store() == null) throw new LynseException(new LynseError.Unavailable(String.valueOf(now.quarantine()), RETRY_AFTER));
+        return now.store();
+    }
+
+    /**
+     * Takes a checkpoint that another node copies while this one goes on. It is kept until it is closed, lapses by its age
+     * ({@link io.lynse.storage.log.RetentionLimits#pinAgeMax}) or for want of space, or this engine is closed. Blocks, for as long as
+     * it takes to write what is not in files yet.
+     *
+     * @param taker whose copy it will be, for people
+     * @throws LynseException Unavailable: a collection is unavailable here, so that a copy would lack it, or there is no room
+     */
+    public GivenCheckpoint give(NodeId taker) {
+        OpenedDirectory now = opened;
+        GivenUp bad = now.givenUp();
+        Store store = now.store();
+        if (bad != null) throw cannotGive("its copy was given up: " + bad.reason());
+        if (store == null) throw cannotGive(String.valueOf(now.quarantine()));
+        return store.snapshots.lease("node " + taker);
+    }
+
+    private static LynseException cannotGive(String reason) {
+        return new LynseException(new LynseError.Unavailable("this node cannot give its files: " + reason, RETRY_AFTER));
+    }
+
+    /**
+     * The place for a copy of another member's checkpoint, which this node goes on without meanwhile.
+     * @throws LynseException Conflict: another copy is on its way
+     */
+    public synchronized IncomingCopy incoming() {
+        requireOpen();
+        if (incoming != null) throw new LynseException(new LynseError.Conflict("another copy is on its way into " + opened.directory().path()));
+        OpenedDirectory.Ways ways = opened.ways();
+        LongSupplier room = () -> ways.settings().space().freeBytes() - ways.settings().effectiveWatermarks().hardFreeBytes();
+        incoming = new IncomingCopy(opened.directory(), ways.format(), room, this::incomingIsOver);
+        return incoming;
+    }
+
+    private synchronized void incomingIsOver() {
+        incoming = null;
+    }
+
+    /** Keeps that in mind, durably when it returns. What is here stays as it is, is served as before, and its log is not trimmed. */
+    public synchronized void giveUp(GivenUp why) {
+        requireOpen();
+        opened = opened.givenUp(why);
+    }
+
+    /**
+     * Replaces the whole copy by the one that was fetched and verified, and goes on with that: as a member, whatever it was before. Node id and
+     * membership stay. A crash leaves the one or the other.
+     *
+     * <p>While it lasts everything answers Unavailable. Reads under way end with what they use, or with Unavailable. {@link #log} is another one
+     * afterwards: who listened to the old one, or registered with it, does so again.
+     *
+     * @throws IllegalStateException         if it was not verified
+     * @throws java.io.UncheckedIOException  if the disk refuses: before the decision nothing is changed, else this is quarantined until a restart goes on
+     */
+    public synchronized void install(IncomingCopy fetched) {
+        requireOpen();
+        fetched.verified();
+        fetched.close();
+        OpenedDirectory before = opened;
+        IncomingCopy.replacement(before.directory()).decide();
+        opened = before.withoutStore("this node's copy is being replaced by that of another member; if this stays so, restart the node and see its log");
+        if (before.store() != null) before.store().closeForGood();
+        opened = opened.replaced();
+    }
+
+    private void requireOpen() {
+        if (closed) throw new IllegalStateException("the engine is closed");
+    }
+
+    @Override
+    public synchronized void close() {
+        if (closed) return;
+        closed = true;
+        if (incoming != null) incoming.close();
+        Store store = opened.store();
+        if (store != null) store.close();
+        opened.directory().close();
+    }
+}

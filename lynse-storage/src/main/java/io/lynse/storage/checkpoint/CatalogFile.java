@@ -1,0 +1,158 @@
+package io.lynse.storage.checkpoint;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lynse.model.CollectionId;
+import io.lynse.model.Lsn;
+import io.lynse.storage.apply.AppliedState;
+import io.lynse.storage.apply.Applier;
+import io.lynse.storage.dataset.DatasetCatalog;
+import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.storage.dedup.RememberedWire;
+import io.lynse.storage.dedup.WriteMemory;
+import io.lynse.storage.directory.AtomicFile;
+import io.lynse.storage.directory.DamagedCopyException;
+import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.wire.v1.CatalogCollection;
+import io.lynse.wire.v1.CatalogState;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+
+/**
+ * The catalog on disk, replaced as a whole:
+ * <pre>
+ *  0  8  "LYNSECAT"
+ *  8  4  version, 1; little-endian, as everything here
+ * 12  4  CRC32C of the rest
+ * 16  n  CatalogState
+ * </pre>
+ */
+public final class CatalogFile {
+
+    /**
+     * @param folded  per collection: its files hold every entry up to here
+     * @param logFrom in a pinned catalog: the first entry of the log that it needs
+     * @param commits in a pinned catalog, per collection: generation of the Lucene commit that it stands on; 0: there is none
+     */
+    public record Content(Applier.Image applied, Map<CollectionId, Lsn> folded, Lsn logFrom, Map<CollectionId, Long> commits) {
+
+        public AppliedState state() {
+            return applied.state();
+        }
+
+        /** The files of every collection, and this one, hold every entry up to here, at least. */
+        public Lsn covered() {
+            return state().catalog().coveredByAll(state().lsn(), id -> folded.getOrDefault(id, Lsn.NONE));
+        }
+    }
+
+    private static final byte[] MAGIC = "LYNSECAT".getBytes(StandardCharsets.US_ASCII);
+    private static final int VERSION = 1;
+    private static final int HEADER = 16;
+
+    private final Path file;
+    private final DatasetFormat format;
+
+    public CatalogFile(Path file, DatasetFormat format) {
+        this.file = file;
+        this.format = format;
+    }
+
+    /** @throws java.io.UncheckedIOException if the disk refuses */
+    void write(Applier.Image applied, Function<CollectionId, Lsn> folded) {
+        write(applied, folded, Lsn.NONE, _ -> 0L);
+    }
+
+    /** With what a pinned one has besides, see {@link Content}. */
+    void write(Applier.Image applied, Function<CollectionId, Lsn> folded, Lsn logFrom, Function<CollectionId, Long> commit) {
+        AtomicFile.write(file, bytes(applied, folded, logFrom, commit));
+    }
+
+    /** The content of such a file. */
+    public static byte[] bytes(Applier.Image applied, Function<CollectionId, Lsn> folded, Lsn logFrom, Function<CollectionId, Long> commit) {
+        AppliedState state = applied.state();
+        var out = CatalogState.newBuilder()
+                .setLsn(state.lsn().value())
+                .setLargestStamp(state.largestStamp())
+                .setLogFromLsn(logFrom.value());
+        state.catalog().writeTo(out);
+        for (CatalogCollection.Builder each : out.getCollectionsBuilderList()) {
+            var id = new CollectionId(each.getCollectionId());
+            each.setFoldedLsn(folded.apply(id).value()).setCommitGeneration(commit.apply(id));
+        }
+        applied.memory().remembered().forEach(each -> out.addRemembered(RememberedWire.message(each)));
+        applied.memory().repeats().forEach(lsn -> out.addRepeats(lsn.value()));
+        byte[] body = out.build().toByteArray();
+        ByteBuffer content = ByteBuffer.allocate(HEADER + body.length).order(ByteOrder.LITTLE_ENDIAN);
+        return content.put(MAGIC).putInt(VERSION).putInt(crc(body)).put(body).array();
+    }
+
+    /** What was written last; nothing when there is no file. @throws DamagedCopyException if it is not what was written; EngineOpenException if a newer program wrote it */
+    public Content read() {
+        return readIfExists().orElseGet(this::emptyContent);
+    }
+
+    Optional<Content> readIfExists() {
+        return AtomicFile.read(file).map(this::parse);
+    }
+
+    private Content emptyContent() {
+        var state = new AppliedState(Lsn.NONE, format.emptyCatalog(), 0);
+        return new Content(new Applier.Image(state, WriteMemory.Image.EMPTY), Map.of(), Lsn.NONE, Map.of());
+    }
+
+    private Content parse(byte[] content) {
+        if (content.length < HEADER || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw damaged("it is no catalog");
+        ByteBuffer header = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
+        int version = header.getInt();
+        if (version != VERSION) {
+            throw new EngineOpenException("the catalog " + file + " has version " + version + ", this program knows " + VERSION
+                    + "; start the newer program");
+        }
+        byte[] body = Arrays.copyOfRange(content, HEADER, content.length);
+        if (header.getInt() != crc(body)) throw damaged("its checksum does not fit");
+        try {
+            return content(CatalogState.parseFrom(body));
+        } catch (InvalidProtocolBufferException | RuntimeException wrong) {
+            throw damaged(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /** Removes the file, durably; it need not be there. */
+    public void delete() {
+        AtomicFile.delete(file);
+    }
+
+    private Content content(CatalogState state) {
+        var folded = new HashMap<CollectionId, Lsn>();
+        var commits = new HashMap<CollectionId, Long>();
+        for (CatalogCollection each : state.getCollectionsList()) {
+            var id = new CollectionId(each.getCollectionId());
+            folded.put(id, new Lsn(each.getFoldedLsn()));
+            commits.put(id, each.getCommitGeneration());
+        }
+        DatasetCatalog catalog = format.decodeCatalog(state);
+        var applied = new AppliedState(new Lsn(state.getLsn()), catalog, state.getLargestStamp());
+        var memory = new WriteMemory.Image(
+                state.getRememberedList().stream().map(RememberedWire::remembered).toList(),
+                state.getRepeatsList().stream().map(Lsn::new).toList());
+        return new Content(new Applier.Image(applied, memory), folded, new Lsn(state.getLogFromLsn()), commits);
+    }
+
+    private DamagedCopyException damaged(String why) {
+        return new DamagedCopyException("the catalog " + file + " is damaged (" + why + ")");
+    }
+
+    private static int crc(byte[] bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,76 @@
+package io.lynse.storage.snapshot;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.storage.apply.Applier;
+import io.lynse.storage.checkpoint.Checkpoints;
+import io.lynse.storage.checkpoint.HeldCheckpoint;
+import io.lynse.storage.dataset.DatasetFiles;
+import io.lynse.storage.dataset.StoredCollection;
+import io.lynse.storage.directory.DataDirectory;
+import io.lynse.storage.log.WriteAheadLog;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Takes checkpoints of one store and leases them to the replicas that copy them. Thread-safe. */
+public final class SnapshotSource {
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
+
+    private final DataDirectory directory;
+    private final Checkpoints checkpoints;
+    private final DatasetFiles files;
+    private final WriteAheadLog wal;
+
+    public SnapshotSource(DataDirectory directory, Checkpoints checkpoints, DatasetFiles files, WriteAheadLog wal) {
+        this.directory = directory;
+        this.checkpoints = checkpoints;
+        this.files = files;
+        this.wal = wal;
+    }
+
+    /**
+     * Takes a checkpoint and holds it for another node.
+     *
+     * @param owner that node, for people
+     * @throws LynseException Unavailable: there is no room for one, or a collection is unavailable, so that a copy would lack it
+     */
+    public GivenCheckpoint lease(String owner) {
+        if (checkpoints.isDiskExhausted()) throw unavailable("the disk is full");
+        var taken = new AtomicReference<@Nullable GivenCheckpoint>();
+        checkpoints.takeAndPin(image -> pin(owner, image, taken));
+        GivenCheckpoint checkpoint = Objects.requireNonNull(taken.get());
+        try {
+            checkpoint.list(wal);
+            return checkpoint;
+        } catch (RuntimeException failed) {
+            checkpoint.close();
+            throw failed;
+        }
+    }
+
+    private boolean pin(String owner, Applier.Image image, AtomicReference<@Nullable GivenCheckpoint> taken) {
+        HeldCheckpoint held = HeldCheckpoint.take(image, files, wal, owner, "copies a checkpoint", () -> expire(taken.get()));
+        if (held == null) return false;
+        var checkpoint = new GivenCheckpoint(directory, held, checkpoints::removeLease);
+        taken.set(checkpoint);
+        checkpoints.addLease(checkpoint);
+        for (StoredCollection collection : image.state().catalog().storedCollections()) {
+            String reason = files.unavailableReason(collection.id());
+            if (reason == null) continue;
+            checkpoint.close();
+            throw unavailable(reason);
+        }
+        return true;
+    }
+
+    private static void expire(@Nullable GivenCheckpoint checkpoint) {
+        if (checkpoint != null) checkpoint.lapse();
+    }
+
+    private static LynseException unavailable(String reason) {
+        return new LynseException(new LynseError.Unavailable("this node cannot give its files: " + reason, RETRY_AFTER));
+    }
+}
