@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.ledger.Ledger;
+import io.lynse.tests.ledger.LedgerProblem;
 import io.lynse.tests.ledger.ObservedRow;
-import io.lynse.tests.ledger.Problem;
 import io.lynse.tests.ledger.Version;
 import io.lynse.tests.processes.Ingest;
 import java.io.IOException;
@@ -105,8 +105,8 @@ final class FaultTrial {
         for (int group = 0; group < LiveCluster.GROUPS; group++) compare(cluster.group(group));
     }
 
-    private void tell(List<Problem> problems, String how) {
-        Map<Problem.Kind, List<Problem>> kinds = problems.stream().collect(Collectors.groupingBy(Problem::kind, () -> new EnumMap<>(Problem.Kind.class), Collectors.toList()));
+    private void tell(List<LedgerProblem> problems, String how) {
+        Map<LedgerProblem.Kind, List<LedgerProblem>> kinds = problems.stream().collect(Collectors.groupingBy(LedgerProblem::kind, () -> new EnumMap<>(LedgerProblem.Kind.class), Collectors.toList()));
         kinds.forEach((kind, those) -> broken.add(how + " " + those.size() + " " + kind + ", as " + those.subList(0, Math.min(5, those.size()))));
     }
 

@@ -4,8 +4,8 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.ledger.Ledger;
 import io.lynse.tests.ledger.Ledger.Reading;
+import io.lynse.tests.ledger.LedgerProblem;
 import io.lynse.tests.ledger.ObservedRow;
-import io.lynse.tests.ledger.Problem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class Readers implements AutoCloseable {
     private final Ledger ledger;
     private final Duration pause;
     private final List<Thread> threads = new ArrayList<>();
-    private final ConcurrentLinkedQueue<Problem> problems = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<LedgerProblem> problems = new ConcurrentLinkedQueue<>();
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong strong = new AtomicLong();
@@ -82,8 +82,8 @@ final class Readers implements AutoCloseable {
         }
     }
 
-    private void tell(Problem problem, boolean strongly) {
-        if (problem.kind() == Problem.Kind.OLD_READ && !strongly) older.incrementAndGet();
+    private void tell(LedgerProblem problem, boolean strongly) {
+        if (problem.kind() == LedgerProblem.Kind.OLD_READ && !strongly) older.incrementAndGet();
         else problems.add(problem);
     }
 
@@ -92,7 +92,7 @@ final class Readers implements AutoCloseable {
         return rows.isEmpty() ? null : rows.getFirst();
     }
 
-    List<Problem> problems() {
+    List<LedgerProblem> problems() {
         return List.copyOf(problems);
     }
 

@@ -1,7 +1,7 @@
 package io.lynse.tests.ledger;
 
 import io.lynse.model.RowId;
-import io.lynse.tests.ledger.Problem.Kind;
+import io.lynse.tests.ledger.LedgerProblem.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,14 +88,14 @@ public final class Ledger {
      * Judges what a read showed. A version in doubt that was shown is committed, and counts as acknowledged from then on.
      * @param row null: there was none. Whether it is deleted is not looked at: reads by id show deleted rows too
      */
-    public Optional<Problem> end(Reading reading, @Nullable ObservedRow row) {
+    public Optional<LedgerProblem> end(Reading reading, @Nullable ObservedRow row) {
         RowId id = reading.id();
         int found = row == null ? 0 : row.version().number();
         Account account = accounts.computeIfPresent(id, (_, before) ->
                 before.inDoubt() != null && found == before.inDoubt().number() && !before.inDoubt().deleted() ? new Account(before.inDoubt(), null) : before);
-        if (account == null || found > newest(account)) return Optional.of(new Problem(Kind.PHANTOM, id, "was read as " + found + ", expected " + account));
-        if (row != null && row.damage().isPresent()) return Optional.of(new Problem(Kind.DAMAGED, id, row.damage().orElseThrow()));
-        if (found < reading.least()) return Optional.of(new Problem(Kind.OLD_READ, id, "was read as " + found + ", " + reading.least() + " was acknowledged before"));
+        if (account == null || found > newest(account)) return Optional.of(new LedgerProblem(Kind.PHANTOM, id, "was read as " + found + ", expected " + account));
+        if (row != null && row.damage().isPresent()) return Optional.of(new LedgerProblem(Kind.DAMAGED, id, row.damage().orElseThrow()));
+        if (found < reading.least()) return Optional.of(new LedgerProblem(Kind.OLD_READ, id, "was read as " + found + ", " + reading.least() + " was acknowledged before"));
         return Optional.empty();
     }
 
@@ -113,28 +113,28 @@ public final class Ledger {
     }
 
     /** @return the broken promises; none: everything stored is as the clients were told */
-    public List<Problem> problems(List<ObservedRow> found) {
-        var problems = new ArrayList<Problem>();
+    public List<LedgerProblem> problems(List<ObservedRow> found) {
+        var problems = new ArrayList<LedgerProblem>();
         Set<RowId> seen = new HashSet<>();
         for (ObservedRow row : found) {
-            if (!seen.add(row.id())) problems.add(new Problem(Kind.TWICE, row.id(), "is there twice"));
+            if (!seen.add(row.id())) problems.add(new LedgerProblem(Kind.TWICE, row.id(), "is there twice"));
             judge(row).ifPresent(problems::add);
         }
         accounts.forEach((id, account) -> {
-            if (!seen.contains(id) && !account.allowsAbsence()) problems.add(new Problem(Kind.LOST, id, "is lost: acknowledged " + account.acknowledged()));
+            if (!seen.contains(id) && !account.allowsAbsence()) problems.add(new LedgerProblem(Kind.LOST, id, "is lost: acknowledged " + account.acknowledged()));
         });
         return problems;
     }
 
-    private Optional<Problem> judge(ObservedRow row) {
+    private Optional<LedgerProblem> judge(ObservedRow row) {
         Account account = accounts.get(row.id());
         if (account == null || account.acknowledged() == null && account.inDoubt() == null) {
-            return Optional.of(new Problem(Kind.PHANTOM, row.id(), "is there although it was refused or never sent"));
+            return Optional.of(new LedgerProblem(Kind.PHANTOM, row.id(), "is there although it was refused or never sent"));
         }
         if (!account.allows(row.version())) {
-            return Optional.of(new Problem(wrong(row.version(), account.acknowledged()), row.id(), "is stored as " + row.version() + ", expected " + account));
+            return Optional.of(new LedgerProblem(wrong(row.version(), account.acknowledged()), row.id(), "is stored as " + row.version() + ", expected " + account));
         }
-        return row.damage().map(damage -> new Problem(Kind.DAMAGED, row.id(), damage));
+        return row.damage().map(damage -> new LedgerProblem(Kind.DAMAGED, row.id(), damage));
     }
 
     private static Kind wrong(Version found, @Nullable Version acknowledged) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.ledger.Ledger.Reading;
-import io.lynse.tests.ledger.Problem.Kind;
+import io.lynse.tests.ledger.LedgerProblem.Kind;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -120,11 +120,11 @@ class LedgerTest {
         ledger.acknowledged(TEXT);
         ledger.acknowledged(TEXT.tombstone());
 
-        assertThat(ledger.problems(List.of(stored(ONE), stored(TEXT.tombstone())))).extracting(Problem::kind).containsExactly(Kind.LOST);
-        assertThat(ledger.problems(List.of(stored(ONE.next().next()), stored(TEXT.tombstone())))).extracting(Problem::kind).containsExactly(Kind.PHANTOM);
-        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT)))).extracting(Problem::kind).containsExactly(Kind.RESURRECTED);
-        assertThat(ledger.problems(List.of(stored(TEXT.tombstone())))).extracting(Problem::kind).containsExactly(Kind.LOST);
-        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT.tombstone()), stored(TEXT.tombstone())))).extracting(Problem::kind).containsExactly(Kind.TWICE);
+        assertThat(ledger.problems(List.of(stored(ONE), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
+        assertThat(ledger.problems(List.of(stored(ONE.next().next()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.PHANTOM);
+        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT)))).extracting(LedgerProblem::kind).containsExactly(Kind.RESURRECTED);
+        assertThat(ledger.problems(List.of(stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
+        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT.tombstone()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.TWICE);
     }
 
     @Test
@@ -134,7 +134,7 @@ class LedgerTest {
         ledger.refused(ONE.next());
 
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
-        assertThat(ledger.problems(List.of(stored(ONE.next())))).extracting(Problem::kind).containsExactly(Kind.PHANTOM);
+        assertThat(ledger.problems(List.of(stored(ONE.next())))).extracting(LedgerProblem::kind).containsExactly(Kind.PHANTOM);
     }
 
     @Test
@@ -144,9 +144,9 @@ class LedgerTest {
         Reading reading = ledger.begin(new Random(1)).orElseThrow();
 
         assertThat(ledger.end(reading, stored(ONE.next()))).isEmpty();
-        assertThat(ledger.end(reading, stored(ONE))).map(Problem::kind).contains(Kind.OLD_READ);
-        assertThat(ledger.end(reading, null)).map(Problem::kind).contains(Kind.OLD_READ);
-        assertThat(ledger.end(reading, stored(ONE.next().next()))).map(Problem::kind).contains(Kind.PHANTOM);
+        assertThat(ledger.end(reading, stored(ONE))).map(LedgerProblem::kind).contains(Kind.OLD_READ);
+        assertThat(ledger.end(reading, null)).map(LedgerProblem::kind).contains(Kind.OLD_READ);
+        assertThat(ledger.end(reading, stored(ONE.next().next()))).map(LedgerProblem::kind).contains(Kind.PHANTOM);
     }
 
     @Test
@@ -165,7 +165,7 @@ class LedgerTest {
         assertThat(ledger.problems(List.of())).isEmpty();
         assertThat(ledger.end(ledger.begin(new Random(1)).orElseThrow(), stored(ONE))).isEmpty();
 
-        assertThat(ledger.problems(List.of())).extracting(Problem::kind).containsExactly(Kind.LOST);
+        assertThat(ledger.problems(List.of())).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
     }
 
@@ -175,7 +175,7 @@ class LedgerTest {
         Reading reading = ledger.begin(new Random(1)).orElseThrow();
 
         assertThat(ledger.end(reading, new ObservedRow(ONE.id(), Api.JSON.createArrayNode().add(1.0), stored(ONE).fields(), false)))
-                .map(Problem::kind).contains(Kind.DAMAGED);
+                .map(LedgerProblem::kind).contains(Kind.DAMAGED);
     }
 
     private static ObservedRow stored(Version version) {

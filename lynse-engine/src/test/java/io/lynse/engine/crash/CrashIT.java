@@ -57,24 +57,24 @@ class CrashIT {
     private void live(int life, int kills) throws IOException, InterruptedException {
         Path directory = temporary.resolve("life-" + life).resolve("node");
         var load = new Load(SEED * 1_000 + life);
-        var ledger = new Ledger();
+        var ledger = new OperationLedger();
         for (int incarnation = 1; incarnation <= kills; incarnation++) {
             String where = "seed %d, life %d, incarnation %d".formatted(SEED, life, incarnation);
             run(directory, load, incarnation, ledger, where);
         }
         try (Engine engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log())) {
             ledger.opened(engine.lastLsn().value(), kills + 1);
-            Comparison.same(engine, ledger.history().model(load));
+            RecoveredStateCheck.same(engine, ledger.history().model(load));
         }
         try (Engine engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log())) {
-            Comparison.same(engine, ledger.history().model(load));
+            RecoveredStateCheck.same(engine, ledger.history().model(load));
         }
         acknowledged += ledger.last();
         inDoubt += ledger.inDoubt();
         inDoubtKept += ledger.inDoubtKept();
     }
 
-    private void run(Path directory, Load load, int incarnation, Ledger ledger, String where) throws IOException, InterruptedException {
+    private void run(Path directory, Load load, int incarnation, OperationLedger ledger, String where) throws IOException, InterruptedException {
         Phase phase = nextPhase();
         boolean parentKills = phase != Phase.RECOVERY && random.nextInt(5) == 0;
         int nth = 1 + random.nextInt(switch (phase) {

@@ -112,7 +112,7 @@ final class DamagedEngines {
         for (NaiveEngine.Held held : model.collections.values()) {
             String folder = copy.resolve("collections").resolve(held.id.toString()).toString();
             try {
-                Comparison.same(engine, held);
+                RecoveredStateCheck.same(engine, held);
                 write(engine, held);
             } catch (LynseException unavailable) {
                 assertThat(unavailable.error()).isInstanceOf(LynseError.Unavailable.class);
@@ -157,7 +157,7 @@ final class DamagedEngines {
             LiveCopy.of(node, original);
         }
         try (Engine engine = TestEngine.open(settings(original), LOG)) {
-            Comparison.same(engine, model);
+            RecoveredStateCheck.same(engine, model);
         }
         delete(original);
         LiveCopy.of(node, original);

@@ -66,7 +66,7 @@ final class DoomedEngine {
         say("opened " + engine.lastLsn());
         History lived = history.upTo(engine.lastLsn().value());
         NaiveEngine model = lived.model(load);
-        Comparison.same(engine, model);
+        RecoveredStateCheck.same(engine, model);
         say("same");
         recovering = false;
         model.collections.keySet().forEach(id -> folders.add(id.toString()));

@@ -125,7 +125,7 @@ class PowerCutIT {
         var disk = new UnforcedDisk(Files.createDirectory(home.resolve("limbo")), forced);
         Path directory = WatchedFiles.path(home.resolve("node"), disk);
         var load = new Load(seed);
-        var ledger = new Ledger();
+        var ledger = new OperationLedger();
         for (int incarnation = 1; incarnation <= CUTS; incarnation++) {
             switch (random.nextInt(8)) {
                 case 0 -> disk.cutPowerAfter(random.nextInt(60));
@@ -137,7 +137,7 @@ class PowerCutIT {
         }
         try (Engine engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log())) {
             ledger.opened(engine.lastLsn().value(), CUTS + 1);
-            Comparison.same(engine, ledger.history().model(load));
+            RecoveredStateCheck.same(engine, ledger.history().model(load));
         }
         assertThat(ledger.last()).as("operations that survived: the power may not be off all the time").isGreaterThan(10);
     }
@@ -151,7 +151,7 @@ class PowerCutIT {
             change -> change instanceof Change.Delete && in(change, "log") || change instanceof Change.Rename(Path _, Path to) && to.endsWith("spare"));
 
     /** Until the power goes. */
-    private static void live(Path directory, UnforcedDisk disk, Load load, int incarnation, Ledger ledger) {
+    private static void live(Path directory, UnforcedDisk disk, Load load, int incarnation, OperationLedger ledger) {
         Engine engine;
         try {
             engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log());
@@ -180,7 +180,7 @@ class PowerCutIT {
     /** The power may fail in the replay or in a fold that the comparison makes; what is left of the engine then is not looked at. */
     private static void compareUnlessOff(Engine engine, UnforcedDisk disk, NaiveEngine model) {
         try {
-            Comparison.same(engine, model);
+            RecoveredStateCheck.same(engine, model);
         } catch (LynseException | AssertionError failed) {
             if (!disk.isPoweredOff()) throw failed;
         }

@@ -18,11 +18,11 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /** Everything that can be read from an engine, held against the model: ids, vectors, fields, stamps, tombstones, counts, searches. */
-final class Comparison {
+final class RecoveredStateCheck {
 
     private static final int ALL = 1_000_000;
 
-    private Comparison() {}
+    private RecoveredStateCheck() {}
 
     /** @throws AssertionError naming the first difference */
     static void same(Engine engine, NaiveEngine model) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes with a client's key, on one node and over its restarts. */
-class KeyedWritesIT {
+class NodeKeyedWritesIT {
 
     private static final CollectionName NAME = new CollectionName("docs", "articles");
     private static final IdempotencyKey KEY = new IdempotencyKey("the first");

@@ -3,7 +3,7 @@ package io.lynse.engine.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the processes that had a directory said: which operations were begun, which acknowledged, and where the log ended. */
-final class Ledger {
+final class OperationLedger {
 
     private History history = History.NONE; // the last span reaches to the last operation begun
     private int incarnation;

@@ -3,7 +3,7 @@ package io.lynse.tests.ledger;
 import io.lynse.model.RowId;
 
 /** One broken promise. */
-public record Problem(Kind kind, RowId id, String what) {
+public record LedgerProblem(Kind kind, RowId id, String what) {
 
     public enum Kind {
         /** Acknowledged, or shown to a reader, and not there, or there as it was before. */
