@@ -32,14 +32,11 @@ import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.dedup.WriteMemory;
 import io.lynse.storage.directory.EngineOpenException;
-import io.lynse.storage.directory.GivenUp;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.entry.Applied;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogSettings;
-import io.lynse.storage.snapshot.GivenCheckpoint;
-import io.lynse.storage.snapshot.IncomingCopy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,14 +189,6 @@ public final class Engine implements AutoCloseable {
         return copy.largestStamp();
     }
 
-    /**
-     * Has all files and rows read again, at the pace of {@link EngineSettings#scrubBytesPerSecond}.
-     * @return completes when they were, and are what was written; never if they are not, see {@link EngineHealth#damagedCollections}, or if this is closed
-     */
-    public CompletableFuture<Void> readAgain() {
-        return copy.requestScrub();
-    }
-
     /** Of the collections here; 0: there are none, or this copy is lost. */
     public long largestCollectionId() {
         Store store = copy.storeIfOpen();
@@ -315,50 +304,6 @@ public final class Engine implements AutoCloseable {
      */
     public Lsn checkpoint() {
         return store().pinCheckpoint();
-    }
-
-    /**
-     * Takes a checkpoint that another node copies while this one goes on. It is kept until it is closed, lapses by its age
-     * ({@link io.lynse.storage.log.RetentionLimits#pinAgeMax}) or for want of space, or this engine is closed. Blocks, for as long as
-     * it takes to write what is not in files yet.
-     *
-     * @param taker whose copy it will be, for people
-     * @throws LynseException Unavailable: a collection is unavailable here, so that a copy would lack it, or there is no room
-     */
-    public GivenCheckpoint give(NodeId taker) {
-        return copy.give(taker);
-    }
-
-    /**
-     * The place for a copy of another member's checkpoint, which this node goes on without meanwhile.
-     * @throws LynseException Conflict: another copy is on its way
-     */
-    public IncomingCopy incoming() {
-        return copy.incoming();
-    }
-
-    /** Why this node does not count on its copy any more; null: it does. Kept over restarts, until {@link #install}. */
-    public @Nullable GivenUp givenUp() {
-        return copy.abandonment();
-    }
-
-    /** Keeps that in mind, durably when it returns. What is here stays as it is, is served as before, and its log is not trimmed. */
-    public void giveUp(GivenUp why) {
-        copy.giveUp(why);
-    }
-
-    /**
-     * Replaces the whole copy by the one that was fetched and verified, and goes on with that: as a member, whatever it was before. Node id and
-     * membership stay. A crash leaves the one or the other.
-     *
-     * <p>While it lasts everything answers Unavailable. Reads under way end with what they use, or with Unavailable. {@link #log} is another one
-     * afterwards: who listened to the old one, or registered with it, does so again.
-     *
-     * @throws IllegalStateException         if it was not verified
-     * @throws java.io.UncheckedIOException  if the disk refuses: before the decision nothing is changed, else this is quarantined until a restart goes on
-     */
-    public void install(IncomingCopy fetched) {
-        copy.install(fetched);
     }
 
     /** Applies what was submitted, takes a checkpoint and closes every file. Reads under way keep what they use until they end. */

@@ -84,7 +84,7 @@ class DiskGuardIT {
 
     @Test
     void aCheckpointThatAnotherNodeCopiesIsGivenUpWhenTheDiskRunsLow() {
-        GivenCheckpoint given = engine.give(new NodeId("taker"));
+        GivenCheckpoint given = engine.storage().give(new NodeId("taker"));
         free.set(30 * MIB);
         Awaitility.await().until(given::isLost);
         assertThatThrownBy(() -> given.read(0, 0, ByteBuffer.allocate(1))).hasMessageContaining("for want of space");
@@ -93,7 +93,7 @@ class DiskGuardIT {
     @Test
     void aCopyThatWouldFillTheDiskIsNotBegun() {
         var catalog = new CheckpointFile(CheckpointFile.CATALOG, 91 * MIB, 91 * MIB, 0);
-        try (IncomingCopy copy = engine.incoming()) {
+        try (IncomingCopy copy = engine.storage().incoming()) {
             assertThatThrownBy(() -> copy.begin(new CheckpointList(new Lsn(9), List.of(catalog)))).hasMessageContaining("no room");
             free.set(102 * MIB);
             copy.begin(new CheckpointList(new Lsn(9), List.of(catalog)));

@@ -31,11 +31,11 @@ public final class FileCopies {
 
     /** Replaces the copy of an engine by that of another. */
     public static CopyContents replace(Engine giver, Engine taker) {
-        try (GivenCheckpoint given = giver.give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             fetch(given, copy, 100_000);
             CopyContents contents = Objects.requireNonNull(copy.verify(() -> false));
-            taker.install(copy);
+            taker.storage().install(copy);
             return contents;
         }
     }

@@ -77,7 +77,7 @@ class FileCopyIT extends GiverAndTaker {
     void whatTheGiverWritesMeanwhileIsNotInTheCopyAndHarmsItNot() {
         giver.engine().log().commitBy(new CommitRule.WhenDurable());
         Rows before = head(giver.engine(), plain);
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             for (int round = 0; round < 10; round++) {
                 giver.upsert(plain, Ids.range(0, 200), rows(200));
                 giver.engine().checkpoint();
@@ -87,7 +87,7 @@ class FileCopyIT extends GiverAndTaker {
             copy.begin(given.list());
             FileCopies.fetch(given, copy, 1_000);
             copy.verify(() -> false);
-            taker.install(copy);
+            taker.storage().install(copy);
             assertThat(giver.engine().log().firstLsn()).as("the log goes on behind the checkpoint").isLessThanOrEqualTo(given.lsn().next());
             assertThat(taker.appliedLsn()).isEqualTo(given.lsn());
         }
@@ -115,14 +115,14 @@ class FileCopyIT extends GiverAndTaker {
     void aGivenUpCopyStaysSoOverARestartUntilItIsReplaced() {
         FileCopies.replace(giver.engine(), taker);
         var why = new GivenUp(CopyState.DAMAGED, "rows differ from those of two others,\nat LSN 7");
-        taker.giveUp(why);
+        taker.storage().giveUp(why);
         Engine reopened = reopened();
-        assertThat(reopened.givenUp()).isEqualTo(why);
-        assertThatThrownBy(() -> taker.give(giver.engine().nodeId())).hasMessageContaining("rows differ");
+        assertThat(reopened.storage().abandonment()).isEqualTo(why);
+        assertThatThrownBy(() -> taker.storage().give(giver.engine().nodeId())).hasMessageContaining("rows differ");
         same();
         FileCopies.replace(giver.engine(), taker);
-        assertThat(taker.givenUp()).isNull();
-        assertThat(reopened().givenUp()).isNull();
+        assertThat(taker.storage().abandonment()).isNull();
+        assertThat(reopened().storage().abandonment()).isNull();
     }
 
     @Test
@@ -130,7 +130,7 @@ class FileCopyIT extends GiverAndTaker {
         taker.close();
         var other = new TestEngine(EngineSettings.of(temporary.resolve("taker")), SMALL_SEGMENTS, FoldObserver.NONE);
         CollectionId id = other.create("some");
-        other.engine().giveUp(new GivenUp(CopyState.DAMAGED, "for a test"));
+        other.engine().storage().giveUp(new GivenUp(CopyState.DAMAGED, "for a test"));
         for (int round = 0; round < 20; round++) other.upsert(id, Ids.range(0, 200), rows(200));
         other.engine().checkpoint();
         assertThat(other.engine().log().firstLsn()).isEqualTo(new Lsn(1));

@@ -88,7 +88,7 @@ class ScrubberIT {
 
     @Test
     void whoAsksHearsWhenAllWasReadAgain() {
-        engine.engine().readAgain().orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
+        engine.engine().storage().requestScrub().orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
         assertThat(engine.engine().health().scrubbed().bytes()).isPositive();
     }
 
@@ -97,7 +97,7 @@ class ScrubberIT {
         engine.close();
         engine = new TestEngine(EngineSettings.of(folder).withScrubBytesPerSecond(0));
         alter(false);
-        CompletableFuture<Void> sound = engine.engine().readAgain();
+        CompletableFuture<Void> sound = engine.engine().storage().requestScrub();
         found("checksum failed");
         assertThat(sound).isNotDone();
     }

@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -50,12 +51,9 @@ public final class TestEngine implements AutoCloseable {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // of every test of an engine: ten seconds are few where the machine may stand still for five
     }
 
-    private final EngineSettings settings;
-    private final LogSettings log;
-    private final FoldObserver folds;
-    private final DiskSpace disk;
     private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
     private final HybridClock clock = new HybridClock(millis::incrementAndGet);
+    private final Supplier<Engine> opener;
     private Engine engine;
 
     public TestEngine(Path directory) {
@@ -78,11 +76,17 @@ public final class TestEngine implements AutoCloseable {
 
     /** @param disk how full it seems */
     public TestEngine(EngineSettings settings, LogSettings log, FoldObserver folds, DiskSpace disk) {
-        this.settings = settings;
-        this.log = log;
-        this.folds = folds;
-        this.disk = disk;
-        this.engine = Engine.open(settings, log, folds, disk);
+        this(() -> Engine.open(settings, log, folds, disk));
+    }
+
+    /** Opens an engine on shared resources. */
+    public TestEngine(EngineSettings settings, EngineResources resources) {
+        this(() -> Engine.open(settings, resources));
+    }
+
+    private TestEngine(Supplier<Engine> opener) {
+        this.opener = opener;
+        this.engine = opener.get();
         clock.observe(engine.largestStamp());
     }
 
@@ -97,7 +101,7 @@ public final class TestEngine implements AutoCloseable {
 
     public void reopen() {
         engine.close();
-        engine = Engine.open(settings, log, folds, disk);
+        engine = opener.get();
     }
 
     public CompletableFuture<Applied> send(EntryType type, MessageLite message) {

@@ -33,7 +33,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
     @Test
     void whatIsThereIsNotFetchedAgain() {
         long half;
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             Missing vectors = copy.missing().stream().filter(each -> given.list().files().get(each.file()).path().endsWith(".vec")).findFirst().orElseThrow();
             half = vectors.bytes() / 2;
@@ -49,20 +49,20 @@ class TroubledFileCopyIT extends GiverAndTaker {
         }
         reopened();
         giver.upsert(graph, Ids.of(1), rows(1)); // another checkpoint, which shares most files with the first
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             long here = copy.bytesDone();
             assertThat(here).isGreaterThan(half);
             assertThat(FileCopies.fetch(given, copy, 100_000)).isEqualTo(given.list().bytes() - here);
             copy.verify(() -> false);
-            taker.install(copy);
+            taker.storage().install(copy);
         }
         same();
     }
 
     @Test
     void aPieceThatWasAlteredIsNoticedAndComesAgain() {
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             for (Missing each : copy.missing()) {
                 ByteBuffer whole = ByteBuffer.allocate((int) each.bytes());
@@ -74,7 +74,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
             assertThat(copy.bytesDone()).isZero();
             FileCopies.fetch(given, copy, 100_000);
             copy.verify(() -> false);
-            taker.install(copy);
+            taker.storage().install(copy);
         }
         same();
     }
@@ -82,7 +82,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
     @Test
     void aFileThatIsDamagedAsideIsFetchedAgain() throws IOException {
         CheckpointFile damaged;
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             FileCopies.fetch(given, copy, 100_000);
             damaged = given.list().files().stream().max(Comparator.comparingLong(CheckpointFile::bytes)).orElseThrow();
@@ -94,7 +94,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
 
     @Test
     void aGiverWhoseFileIsDamagedIsFoundOut() throws IOException {
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             CheckpointFile vectors = given.list().files().stream().filter(file -> file.path().endsWith(".vec")).findFirst().orElseThrow();
             alter(temporary.resolve("giver").resolve(vectors.path()), vectors.bytes() / 2);
             copy.begin(given.list());
@@ -108,13 +108,13 @@ class TroubledFileCopyIT extends GiverAndTaker {
     /** All checksums are right, and the files do not fit together. */
     @Test
     void filesOfTwoCheckpointsAreRefused() {
-        try (GivenCheckpoint old = giver.engine().give(taker.nodeId())) {
+        try (GivenCheckpoint old = giver.engine().storage().give(taker.nodeId())) {
             giver.upsert(plain, Ids.of(1), rows(1));
-            try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+            try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
                 copy.begin(new CheckpointList(given.lsn(), old.list().files()));
                 FileCopies.fetch(old, copy, 100_000);
                 assertThatThrownBy(() -> copy.verify(() -> false)).isInstanceOf(DamagedCheckpointException.class).hasMessageContaining("LSN " + old.lsn());
-                assertThatThrownBy(() -> taker.install(copy)).isInstanceOf(IllegalStateException.class);
+                assertThatThrownBy(() -> taker.storage().install(copy)).isInstanceOf(IllegalStateException.class);
             }
         }
     }
@@ -122,8 +122,8 @@ class TroubledFileCopyIT extends GiverAndTaker {
     @Test
     void aTakerThatGivesUpKeepsItsOwnCopy() {
         FileCopies.replace(giver.engine(), taker);
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
-            assertThatThrownBy(taker::incoming).as("never two copies into one directory")
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
+            assertThatThrownBy(taker.storage()::incoming).as("never two copies into one directory")
                     .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.Conflict.class));
             copy.begin(given.list());
             FileCopies.fetch(given, copy, 100_000);
@@ -140,7 +140,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
         var settings = EngineSettings.of(temporary.resolve("giver"))
                 .withRetention(new RetentionLimits(1 << 20, Duration.ofMillis(1))).withCheckpointInterval(Duration.ofMillis(20));
         giver = new TestEngine(settings, SMALL_SEGMENTS, FoldObserver.NONE);
-        GivenCheckpoint given = giver.engine().give(taker.nodeId());
+        GivenCheckpoint given = giver.engine().storage().give(taker.nodeId());
         giver.upsert(plain, Ids.of(1), rows(1));
         await().until(given::isLost);
         assertThatThrownBy(() -> given.read(0, 0, ByteBuffer.allocate(10)))
@@ -155,13 +155,13 @@ class TroubledFileCopyIT extends GiverAndTaker {
             for (Path file : files.filter(path -> path.toString().endsWith(".vec")).toList()) alter(file, 64);
         }
         giver = new TestEngine(EngineSettings.of(temporary.resolve("giver")), SMALL_SEGMENTS, FoldObserver.NONE);
-        assertThatThrownBy(() -> giver.engine().give(taker.nodeId()))
+        assertThatThrownBy(() -> giver.engine().storage().give(taker.nodeId()))
                 .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));
     }
 
     @Test
     void noPieceFromBesideTheFilesIsRead() {
-        try (GivenCheckpoint given = giver.engine().give(new NodeId("other"))) {
+        try (GivenCheckpoint given = giver.engine().storage().give(new NodeId("other"))) {
             int files = given.list().files().size();
             for (int file : new int[] {-1, files}) {
                 assertThatThrownBy(() -> given.read(file, 0, ByteBuffer.allocate(1))).isInstanceOf(LynseException.class).hasMessageContaining("files");
@@ -178,7 +178,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
 
     @Test
     void whatNobodyGoesOnWithIsRemovedAtTheNextStart() throws IOException {
-        try (GivenCheckpoint given = giver.engine().give(taker.nodeId()); IncomingCopy copy = taker.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             FileCopies.fetch(given, copy, 100_000);
         }

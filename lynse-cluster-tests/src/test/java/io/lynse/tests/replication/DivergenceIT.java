@@ -76,7 +76,7 @@ class DivergenceIT {
         Divergence told = Objects.requireNonNull(report(group, primary).divergence());
         assertThat(told.with()).isEqualTo(Set.of(wrong.identity()));
         assertThat(told.where()).isEqualTo("collection 1 has 2 rows here, and as many others there");
-        assertThat(wrong.engine().givenUp()).isNull();
+        assertThat(wrong.engine().storage().abandonment()).isNull();
         assertThat(report(group, primary).copy()).isEqualTo(CopyState.WHOLE);
         assertThat(vector(wrong)).isNotEqualTo(vector(primary));
 
@@ -104,7 +104,7 @@ class DivergenceIT {
             primary = next;
             ReplicationIT.active(group);
             agree(group, primary);
-            for (RealNode node : group.nodes) assertThat(node.engine().givenUp()).as(node.uri).isNull();
+            for (RealNode node : group.nodes) assertThat(node.engine().storage().abandonment()).as(node.uri).isNull();
         }
     }
 

@@ -87,7 +87,7 @@ class FileCatchUpIT {
     private void refilled() {
         ReplicationIT.active(group);
         ReplicationIT.settled(group, rows);
-        assertThat(replica.engine().givenUp()).isNull();
+        assertThat(replica.engine().storage().abandonment()).isNull();
         assertThat(replica.engine().log().firstLsn()).as("begins where a checkpoint does").isGreaterThan(new Lsn(1));
         await().atMost(LONG).untilAsserted(() -> assertThat(replica.directory().resolve("incoming")).doesNotExist());
     }
@@ -214,6 +214,6 @@ class FileCatchUpIT {
         primary.write(group.fence(), RealGroup.entry(EntryType.DROP_COLLECTION, drop.toByteString().asReadOnlyByteBuffer())).join();
         ReplicationIT.active(group);
         assertThat(primary.see(null).copy()).isEqualTo(CopyState.WHOLE);
-        assertThat(primary.engine().givenUp()).isNull();
+        assertThat(primary.engine().storage().abandonment()).isNull();
     }
 }

@@ -60,7 +60,7 @@ class ReplacementCrashIT {
             CollectionId same = old.create("c");
             assertThat(same).isEqualTo(collection);
             old.add(same, Ids.range(0, 2), OLD);
-            old.engine().giveUp(new GivenUp(CopyState.DAMAGED, "for a test"));
+            old.engine().storage().giveUp(new GivenUp(CopyState.DAMAGED, "for a test"));
         }
     }
 
@@ -117,12 +117,12 @@ class ReplacementCrashIT {
     }
 
     private void replace(Engine engine, Runnable verified) {
-        try (GivenCheckpoint given = giver.engine().give(engine.nodeId()); IncomingCopy copy = engine.incoming()) {
+        try (GivenCheckpoint given = giver.engine().storage().give(engine.nodeId()); IncomingCopy copy = engine.storage().incoming()) {
             copy.begin(given.list());
             FileCopies.fetch(given, copy, 1 << 16);
             copy.verify(() -> false);
             verified.run();
-            engine.install(copy);
+            engine.storage().install(copy);
         }
     }
 
@@ -141,7 +141,7 @@ class ReplacementCrashIT {
         boolean isNew;
         try (Engine engine = Engine.open(settings(real))) {
             assertThat(engine.quarantine()).as(when).isNull();
-            isNew = engine.givenUp() == null;
+            isNew = engine.storage().abandonment() == null;
             assertThat(engine.read(collection, new RowSelection.Head(10), true, false).vectors().row(0)).as(when).isEqualTo(isNew ? NEW[0] : OLD[0]);
             assertThat(engine.stats(collection, false).rows()).as(when).isEqualTo(isNew ? 3 : 2);
             if (!isNew) replace(engine, () -> {}); // it can be done again, with what is left of the first time

@@ -129,15 +129,15 @@ class LackingCollectionTest {
     void aReplicaGivesItsCopyUpOnlyWhenItHearsItsPrimary() throws IOException {
         start(view(1, OTHER, self()), Epoch.NONE);
         look();
-        assertThat(engine.givenUp()).as("nobody was heard yet").isNull();
+        assertThat(engine.storage().abandonment()).as("nobody was heard yet").isNull();
         nanos.addAndGet(Duration.ofSeconds(6).toNanos());
         look();
-        assertThat(engine.givenUp()).as("it may have to take over").isNull();
+        assertThat(engine.storage().abandonment()).as("it may have to take over").isNull();
         assertThat(member.report().copy()).isEqualTo(CopyState.WHOLE);
         assertThat(member.report().trouble()).contains("db/c");
         member.received(OTHER, new Hello(new Fence(GROUP, E1), 1, self()));
         look();
-        assertThat(engine.givenUp()).extracting(GivenUp::state).isEqualTo(CopyState.DAMAGED);
+        assertThat(engine.storage().abandonment()).extracting(GivenUp::state).isEqualTo(CopyState.DAMAGED);
     }
 
     /** Its successor may be lost before it was ever heard. */
@@ -147,10 +147,10 @@ class LackingCollectionTest {
         nanos.addAndGet(Duration.ofSeconds(6).toNanos());
         assertThat(member.see(view(2, OTHER, self()), URI)).isEmpty();
         look();
-        assertThat(engine.givenUp()).isNull();
+        assertThat(engine.storage().abandonment()).isNull();
         member.received(OTHER, new Hello(new Fence(GROUP, new Epoch(2)), 1, self()));
         look();
-        assertThat(engine.givenUp()).extracting(GivenUp::state).isEqualTo(CopyState.DAMAGED);
+        assertThat(engine.storage().abandonment()).extracting(GivenUp::state).isEqualTo(CopyState.DAMAGED);
     }
 
     /** A coordinator probes a restarted member with the current view before it promotes the member. */
@@ -162,7 +162,7 @@ class LackingCollectionTest {
     private void assertSaysSoAndKeepsIt() {
         assertThat(member.report().copy()).isEqualTo(CopyState.DAMAGED);
         assertThat(member.report().trouble()).contains("db/c");
-        assertThat(engine.givenUp()).isNull();
+        assertThat(engine.storage().abandonment()).isNull();
     }
 
     /** @param led by this node, before it was restarted */

@@ -45,7 +45,7 @@ class CatchUpIT {
     void open() {
         source = new FilledEngine(temporary.resolve("source"));
         taker = Engine.open(EngineSettings.of(temporary.resolve("taker")));
-        given = new GivenFiles(source.engine::give, CatchUpSettings.DEFAULT, System::nanoTime);
+        given = new GivenFiles(source.engine.storage()::give, CatchUpSettings.DEFAULT, System::nanoTime);
         catchUp = new CatchUp(taker.storage(), CatchUpSettings.DEFAULT);
     }
 
@@ -131,7 +131,7 @@ class CatchUpIT {
     @Test
     void itGoesOnWhereTheConnectionBroke() throws Exception {
         long all;
-        try (GivenCheckpoint whole = source.engine.give(taker.nodeId())) {
+        try (GivenCheckpoint whole = source.engine.storage().give(taker.nodeId())) {
             all = whole.list().files().stream().mapToLong(file -> (file.bytes() + PIECE_BYTES - 1) / PIECE_BYTES).sum();
         }
         installed(fetched(new Faulty((number, _, _) -> {
@@ -198,7 +198,7 @@ class CatchUpIT {
             goesOn.acquireUninterruptibly(); // and then this piece still comes
         }), 2, _ -> told.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(taker::incoming).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(taker.storage()::incoming).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Conflict.class));
 
         var next = new Faulty((_, _, _) -> {});
         var done = new CompletableFuture<CopyContents>();
@@ -216,7 +216,7 @@ class CatchUpIT {
         var hasty = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
         var now = new AtomicLong();
         given.close();
-        given = new GivenFiles(source.engine::give, hasty, now::get);
+        given = new GivenFiles(source.engine.storage()::give, hasty, now::get);
         catchUp = new CatchUp(taker.storage(), hasty);
         var giver = new Faulty((_, _, _) -> {});
         installed(fetched(giver));

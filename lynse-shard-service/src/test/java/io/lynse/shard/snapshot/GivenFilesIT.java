@@ -31,7 +31,7 @@ class GivenFilesIT {
     @BeforeEach
     void open() {
         filled = new FilledEngine(temporary);
-        given = new GivenFiles(filled.engine::give, SETTINGS, now::get);
+        given = new GivenFiles(filled.engine.storage()::give, SETTINGS, now::get);
     }
 
     @AfterEach

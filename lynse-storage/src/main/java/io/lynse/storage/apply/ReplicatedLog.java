@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine's log as the replication protocol uses it: entries are appended here (by {@link Engine#submit}) or taken over from
+ * An engine's log as the replication protocol uses it: entries are appended here (by {@link #append}) or taken over from
  * another member, become durable, become committed when the protocol says so, and are then applied. Only what is not committed
  * can be removed. Safe for use by several threads; calls that wait for the disk are marked.
  *
@@ -133,7 +133,8 @@ public final class ReplicatedLog {
     /**
      * Makes room for an entry of this node's own, waiting a while. The caller closes what it gets if it does not come to {@link #append}.
      *
-     * @throws LynseException Overloaded, Unavailable, InvalidArgument: as {@link Engine#submit}
+     * @throws LynseException Overloaded if the queue is full, Unavailable if the disk or the collection cannot take the
+     *         entry, InvalidArgument if the payload is malformed
      */
     public Admitted admit(ParsedEntry entry) {
         Admitted admitted = pipeline.admit(entry);
@@ -174,7 +175,7 @@ public final class ReplicatedLog {
         applying.tell(listener);
     }
 
-    /** From now on it is told what the rows sum up to at each {@link Entry.SumRows}. One listener at a time; without one nothing is summed up. */
+    /** Sets the listener for the checksum at each checksum entry. Without a listener, no checksums are computed. */
     public void listenSums(SumListener listener) {
         summing.tell(listener);
     }

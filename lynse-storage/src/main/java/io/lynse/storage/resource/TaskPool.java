@@ -63,8 +63,16 @@ public final class TaskPool implements AutoCloseable {
     /** @throws RejectedExecutionException if the pool is closed */
     Future<?> schedule(Runnable task, Duration delay) {
         ExecutorService separate = workers;
-        Runnable due = separate == null ? task : () -> separate.execute(task);
+        Runnable due = separate == null ? task : () -> handOver(task, separate);
         return scheduler.schedule(due, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+    }
+
+    private static void handOver(Runnable task, ExecutorService workers) {
+        try {
+            workers.execute(task);
+        } catch (OutOfMemoryError noThread) {
+            task.run(); // a lost task would end the periodic work of its user
+        }
     }
 
     /** Stops the threads once their current tasks end. Does not wait. */

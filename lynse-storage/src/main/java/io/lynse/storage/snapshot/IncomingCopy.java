@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Another member's checkpoint on its way into a data directory whose engine goes on as it is. It is told the giver's list ({@link #begin}), takes
- * the pieces of what is {@link #missing}, looks at all of it ({@link #verify}), and then can be {@linkplain Engine#install installed}. There is
+ * the pieces of what is {@link #missing}, looks at all of it ({@link #verify}), and then can be {@linkplain io.lynse.storage.NodeCopy#install installed}. There is
  * one at a time in a directory. For use by one thread at a time; the figures are for all.
  */
 public final class IncomingCopy implements AutoCloseable {
