@@ -1,5 +1,5 @@
 # Two shard groups in containers: docker compose up --build. For offline builds, see docker/README.md.
-# Ports are open to this machine only; gRPC (port + 10000) stays inside the network.
+# Ports are published only on localhost. gRPC (HTTP port + 10000) is reachable only inside the Compose network.
 name: lynse
 
 # One service builds each image and the others reuse it: concurrent builds of the same tag race.
@@ -11,15 +11,15 @@ x-service: &service
   pull_policy: never # the images are built locally and exist in no registry
   restart: unless-stopped
   read_only: true
-  tmpfs: ["/tmp:exec"] # the network library unpacks its native part there
-  # A primary hands over and writes a checkpoint before it ends.
+  tmpfs: ["/tmp:exec"] # Netty extracts its native library to /tmp
+  # Allows time for a primary to hand over and write a checkpoint before it exits.
   stop_grace_period: 30s
-  # Docker would keep every line there ever was.
+  # By default, Docker never rotates container logs.
   logging: &logging
     driver: json-file
     options: {max-size: 20m, max-file: "5"}
 
-# Six JVMs share a machine here. Alone in its container, one takes a quarter of the memory for its heap.
+# Six JVMs share one machine, so the heap is fixed. By default, each JVM would use a quarter of the memory.
 x-memory: &memory
   JDK_JAVA_OPTIONS: -Xmx512m -XX:MaxDirectMemorySize=2g
 
@@ -35,7 +35,7 @@ x-coordinator: &coordinator
   command: [--config, /run/secrets/coordinator.json]
   secrets: [coordinator.json]
   depends_on:
-    sg0-primary: {condition: service_started} # the coordinator itself waits for who can answer
+    sg0-primary: {condition: service_started} # the coordinator itself waits for the nodes to respond
     sg0-replica: {condition: service_started}
     sg1-primary: {condition: service_started}
     sg1-replica: {condition: service_started}
@@ -87,7 +87,7 @@ services:
     ports: ["127.0.0.1:7642:7637"]
     volumes: ["coordinator-2:/data", "./docker/cluster.json:/etc/lynse/cluster.json:ro"]
 
-  # Waits for nobody: it is to see when the others are down.
+  # Prometheus has no depends_on, because it must run while the other services are down.
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.53.5}
     restart: unless-stopped
@@ -105,7 +105,7 @@ services:
       timeout: 5s
       retries: 24
 
-# Known to everyone who has these sources: put files of your own in their place.
+# These example keys are public. Replace the files with your own.
 secrets:
   shard.key: {file: docker/secrets/shard.key}
   shard.json: {file: docker/secrets/shard.json}

@@ -32,18 +32,21 @@ COPY --from=jars /src/lynse-bench/target/lynse-bench.jar /work/bench.jar
 RUN [ "$SERVICE" != lynse-shard-service ] || cp /work/bench.jar /work/layers/application/
 
 FROM ${BASE_IMAGE}
-# Health checks and the chart's hooks ask by wget, which Temurin's image has no more.
+# Health checks and the chart's hooks use wget, which the Temurin image does not include.
 RUN command -v wget >/dev/null || { apt-get update && apt-get install -y --no-install-recommends wget && rm -rf /var/lib/apt/lists/* /var/cache/apt/*; }
 ARG SERVICE
 WORKDIR /app
-# What changes least comes first: a new build of the service replaces its own classes and the archive below, and no library.
+# Layers that change least come first. A rebuild then replaces only the service's classes and the CDS archive.
 COPY --from=layers /work/layers/dependencies/ ./
 COPY --from=layers /work/layers/spring-boot-loader/ ./
 COPY --from=layers /work/layers/snapshot-dependencies/ ./
 COPY --from=layers /work/layers/application/ ./
 COPY docker/${SERVICE}.options ./jvm.options
-# Starts the service once and keeps the classes that it loaded as the JVM lays them out: later starts take half the time. `bin/lynse prepare` has a shard node do a member's
-# work as well; those classes would make the image too large. How this start ends does not matter. An archive holds for the options that it was made with, and builds upon that of the base's JVM; where there is none, services start as ever.
+# Starts the service once to create a class data sharing (CDS) archive, which halves the startup time. The exit status
+# of this run is ignored. Unlike `bin/lynse prepare`, this run does not exercise a shard group member's code, because
+# the additional classes would make the image too large.
+# The archive is valid only for the options that created it, and it extends the base JVM's archive. If no archive can be
+# created, the service starts without one.
 RUN set -- --role single; \
     if [ "$SERVICE" = lynse-coordinator-service ]; then \
       echo '{"shard_groups": [{"name": "none", "primary": "http://127.0.0.1:1"}]}' >/tmp/cluster.json; \
@@ -51,18 +54,18 @@ RUN set -- --role single; \
     fi; \
     java @jvm.options -Xmx512m -Dlynse.warm-up=false -Dspring.context.exit=onRefresh -XX:ArchiveClassesAtExit=classes.jsa -jar app.jar --port 0 --data-dir /tmp/data "$@" >/tmp/start.log 2>&1; \
     if [ -f classes.jsa ]; then printf '%s\n' -XX:SharedArchiveFile=/app/classes.jsa '-Xlog:cds*=off' '-Xlog:aot*=off' >>jvm.options; \
-    else echo 'no class archive was made:'; tail -n 20 /tmp/start.log; fi; \
+    else echo 'no class archive was created:'; tail -n 20 /tmp/start.log; fi; \
     rm -rf /tmp/*
-# A numeric user needs no entry in the image's /etc/passwd; the folder is its own before the volume is laid over it.
+# A numeric user needs no entry in /etc/passwd. The user owns /data before the volume is mounted on it.
 RUN mkdir -p /data && chown 10001:10001 /data
 USER 10001:10001
 VOLUME /data
 
-# The services' own settings and defaults; only what a container must differ in stands here.
+# Sets only the values that must differ from the services' defaults in a container.
 ENV LYNSE_HOST=0.0.0.0 LYNSE_PORT=7637 LYNSE_DATA_DIR=/data LYNSE_CLUSTER_STATE=/data/cluster_state.cache.json
-# Heap and direct memory are the JVM's own choice, a quarter of the container's memory each, unless JDK_JAVA_OPTIONS says otherwise.
+# Heap and direct memory each default to a quarter of the container's memory. JDK_JAVA_OPTIONS overrides this.
 EXPOSE 7637 17637
 HEALTHCHECK --interval=5s --timeout=5s --start-period=120s --retries=6 \
   CMD own="127.0.0.1:${LYNSE_PORT}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
-# The JVM is process 1 and gets SIGTERM itself; the shell form would keep it from that.
+# The exec form makes the JVM process 1, so that it receives SIGTERM directly.
 ENTRYPOINT ["java", "@jvm.options", "-jar", "app.jar"]

@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
-# Builds both images, starts the cluster of docker-compose.yml, loads the sample through its coordinator, compares searches with
-# the exact answers, runs the README's first searches, looks whether Prometheus reaches everyone, restarts a shard to see that its data is still there, takes
-# primaries away while clients read, restarts everything, and removes it all. Needs docker with compose, curl, python3, the jars (mvn -DskipTests package), and
-# prom/prometheus or a prometheus on the PATH. Exit code 0: everything as promised.
+# Tests the cluster of docker-compose.yml:
+# - Builds both images and starts the cluster.
+# - Loads the sample through a coordinator, and compares search results with the exact results.
+# - Runs the README's first searches, and checks that Prometheus scrapes every target.
+# - Restarts a shard node, and checks that its data is intact.
+# - Makes primaries fail while clients read.
+# - Restarts all containers, and then removes them.
+# Requires Docker with Compose, curl, python3, the jars (mvn -DskipTests package), and either the prom/prometheus image
+# or prometheus on the PATH. Exits with 0 if all checks pass.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -12,7 +17,7 @@ compose() { docker compose --progress quiet -p lynse-check "$@"; }
 clean_up() {
   local code=$?
   if [ $code -ne 0 ]; then
-    echo "docker/check.sh failed; what the containers said last:" >&2
+    echo "docker/check.sh failed. Latest container logs:" >&2
     compose ps -a >&2 || true
     compose logs --no-color --tail 40 >&2 || true
   fi
@@ -34,7 +39,7 @@ base=$(docker image inspect -f '{{.Size}}' eclipse-temurin:25-jre)
 for image in lynse-shard:local lynse-coordinator:local; do
   own=$((($(docker image inspect -f '{{.Size}}' $image) - base) / 1000000))
   echo "$image adds $own MB to its base"
-  [ $own -le 130 ] || { echo "$image may add 130 MB to its base" >&2; exit 1; }
+  [ $own -le 130 ] || { echo "$image exceeds the limit of 130 MB over its base image" >&2; exit 1; }
   for limit_mib in 1024 4096; do
     heap=$(docker run --rm --memory ${limit_mib}m --entrypoint java $image @jvm.options -XX:+PrintFlagsFinal -version 2>&1 |
       awk '$2 == "MaxHeapSize" { print $4 / 1048576 }')
@@ -45,17 +50,17 @@ done
 begun=$SECONDS
 compose up -d --wait --wait-timeout 300
 took=$((SECONDS - begun))
-echo "all are healthy after $took s"
-# 90 s are promised on two cores that do nothing else. Others may use this machine, so only twice as much is a failure.
-[ $took -le 180 ] || { echo 'they may take 90 s' >&2; exit 1; }
+echo "all containers are healthy after $took s"
+# The target is 90 s on two idle cores. The machine may be shared, so the check allows twice that time.
+[ $took -le 180 ] || { echo 'startup took more than 180 s, expected about 90 s' >&2; exit 1; }
 for service in $(compose ps --services | grep -v prometheus); do
   user=$(compose exec -T "$service" id -u)
   [ "$user" = 10001 ] || { echo "$service runs as user $user, expected 10001" >&2; exit 1; }
-  # The JVM passes over an archive that does not fit its options, and says nothing.
+  # The JVM silently ignores a CDS archive that does not match its options.
   compose exec -T "$service" grep -q /app/classes.jsa /proc/1/maps || { echo "$service does not use its class archive" >&2; exit 1; }
 done
 code=$(curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:7638/list_databases)
-[ "$code" = 401 ] || { echo "a shard node answered $code without its key, expected 401" >&2; exit 1; }
+[ "$code" = 401 ] || { echo "a shard node returned $code without its key, expected 401" >&2; exit 1; }
 python3 docker/check_sample.py http://127.0.0.1:7637 load search
 python3 docker/check_sample.py http://127.0.0.1:7642 search
 python=$(lynse-cluster-tests/python/client.sh) || [ $? = 75 ]
@@ -63,12 +68,12 @@ python3 docker/check_readme.py ${python:+"$python"}
 python3 docker/check_prometheus.py http://127.0.0.1:9090 6
 mapfile -t containers < <(compose ps -q)
 docker stats --no-stream --format '{{.Name}} {{.MemUsage}}' "${containers[@]}" |
-  awk '$1 !~ /prometheus/ { sum += $2 ~ /GiB/ ? $2 * 1024 : $2 } END { printf "six JVMs take %d MiB\n", sum; exit sum > 2500 }'
+  awk '$1 !~ /prometheus/ { sum += $2 ~ /GiB/ ? $2 * 1024 : $2 } END { printf "six JVMs use %d MiB\n", sum; exit sum > 2500 }'
 
-# The volume outlives the process; SIGTERM reaches the JVM, which is process 1, so the stop is a clean one (143, not 137).
-compose stop sg0-primary # has the time that docker-compose.yml gives it
+# The data must survive a restart. The JVM is process 1 and receives SIGTERM, so it exits cleanly (143, not 137).
+compose stop sg0-primary # uses stop_grace_period from docker-compose.yml
 code=$(docker inspect -f '{{.State.ExitCode}}' "$(compose ps -aq sg0-primary)")
-[ "$code" = 143 ] || { echo "sg0-primary ended with exit code $code after SIGTERM, expected 143" >&2; exit 1; }
+[ "$code" = 143 ] || { echo "sg0-primary exited with code $code after SIGTERM, expected 143" >&2; exit 1; }
 compose up -d --wait --wait-timeout 300 sg0-primary
 python3 docker/check_sample.py http://127.0.0.1:7637 search
 
@@ -80,4 +85,4 @@ python3 docker/check_sample.py http://127.0.0.1:7642 search
 compose down -v --timeout 20
 left=$(docker ps -aq --filter label=com.docker.compose.project=lynse-check; docker volume ls -q --filter label=com.docker.compose.project=lynse-check)
 [ -z "$left" ] || { echo "docker compose down -v left $left" >&2; exit 1; }
-echo 'docker/check.sh: the cluster in containers keeps its promises'
+echo 'docker/check.sh: all checks passed'

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Usage: docker/prometheus-image.sh TAG
-# Makes an image of the prometheus on the PATH (.ci/tools gets one), for machines that reach no registry:
+# Builds an image from the prometheus binary on the PATH (see .ci/tools), for machines without access to a registry:
 #   docker/prometheus-image.sh lynse-prometheus:local && PROMETHEUS_IMAGE=lynse-prometheus:local docker compose up
-# Its base needs a C library and wget: BASE_IMAGE, eclipse-temurin:25-jre by default.
+# BASE_IMAGE sets the base image, which needs a C library and wget. The default is eclipse-temurin:25-jre.
 set -euo pipefail
 [ $# -eq 1 ] || { sed -n '2,5s/^# \{0,1\}//p' "$0" >&2; exit 2; }
-program=$(command -v prometheus) || { echo 'docker/prometheus-image.sh: no prometheus on the PATH: .ci/tools gets one' >&2; exit 1; }
+program=$(command -v prometheus) || { echo 'docker/prometheus-image.sh: prometheus is not on the PATH. Install it with .ci/tools.' >&2; exit 1; }
 context=$(mktemp -d); trap 'rm -rf "$context"' EXIT
 cp "$program" "$context/prometheus"
 cat > "$context/Dockerfile" <<'END'

@@ -1,67 +1,77 @@
-# Replaces the chart's name in the names of all objects.
+# Overrides the chart name in resource names.
 nameOverride: ""
-# Replaces the whole name of all objects.
+# Overrides the full name that prefixes all resource names.
 fullnameOverride: ""
-# Secrets for pulling the images, each with a name.
+# Image pull secrets, as a list of objects with a `name`.
 imagePullSecrets: []
-# Domain of the Kubernetes cluster's DNS; part of every shard node's address, so it must not change later.
+# DNS domain of the Kubernetes cluster. It is part of every shard node's address, so do not change it after
+# installation.
 clusterDomain: cluster.local
-# Shard groups, one StatefulSet each. `replicas` are the copies beside the primary: a group has one pod more. The names become part of addresses.
+# Shard groups. Each group is one StatefulSet with `replicas` + 1 pods, because `replicas` excludes the primary. Group
+# names are part of the node addresses.
 groups:
   - name: sg0
     replicas: 1
   - name: sg1
     replicas: 1
-# Settings of both services: environment variables of `lynse serve --help` (coordinators: `lynse serve --role coordinator --help`), and LYNSE_ names of Spring properties.
+# Environment variables for both services. Accepts the variables listed by `lynse serve --help` and `lynse serve --role
+# coordinator --help`, and Spring properties in their `LYNSE_` form.
 settings: {}
 
 cluster:
-  # Shard nodes that keep the cluster's metadata, as GROUP-ORDINAL (sg0-0); an odd number of them. Empty: the first three pods, counted over all groups first. Counts on the first start only.
+  # Shard nodes that store the cluster metadata, as GROUP-ORDINAL (for example `sg0-0`). List an odd number of nodes. If
+  # empty, the chart selects three pods from as many groups as possible, or one pod if there are fewer than three.
+  # Applies only at the first start.
   metadataOwners: []
-  # Parts that rows are spread by, per collection.
+  # Number of hash buckets per collection.
   bucketCount: 4096
-  # Whether a write is acknowledged only when every active replica has it.
+  # Enables synchronous replication: a write is acknowledged only when every in-sync replica has it.
   writeMirrorReplicas: true
-  # Members of a group that must be active for it to take writes.
+  # Minimum number of in-sync members, including the primary, that a group needs to accept writes.
   minActiveMembers: 1
-  # Databases that the first start creates.
+  # Databases to create at the first start.
   databases: []
 
 auth:
-  # Key that clients send to the coordinators. Empty: none. Coordinators without a key are open to whoever reaches them.
+  # API key that clients send to the coordinators. If empty, the coordinators accept unauthenticated requests.
   clientKey: ""
-  # Key that shard nodes ask for, and that coordinators and other shard nodes send. Empty: none.
+  # API key that coordinators and shard nodes send to shard nodes. If empty, the shard nodes accept unauthenticated
+  # requests.
   shardKey: ""
-  # Others that clients may send while the key is changed, with commas between: docs/operations/keys.md. An existing Secret has them as accepted-client-keys.
+  # Additional client keys to accept during key rotation, separated by commas. With `existingSecret`, use the Secret's
+  # `accepted-client-keys` entry. See docs/operations/keys.md.
   acceptedClientKeys: ""
-  # The same for shardKey. An existing Secret has them as accepted-shard-keys.
+  # Additional shard keys to accept during key rotation, separated by commas. With `existingSecret`, use the Secret's
+  # `accepted-shard-keys` entry.
   acceptedShardKeys: ""
-  # A Secret that is there already and holds both keys; the values above are not used then.
+  # Name of an existing Secret that contains both keys. If set, the four values above are ignored.
   existingSecret: ""
-  # Entry of the Secret with the clients' key.
+  # Name of the Secret entry that contains the client key.
   clientKeyEntry: client-key
-  # Entry of the Secret with the shard nodes' key.
+  # Name of the Secret entry that contains the shard key.
   shardKeyEntry: shard-key
 
 shard:
   image:
-    # Image of a shard node; how it is built: docker/README.md.
+    # Image repository for shard nodes. To build the image, see docker/README.md.
     repository: lynse-shard
-    # Its tag. Empty: the chart's appVersion.
+    # Image tag. If empty, the chart's `appVersion` is used.
     tag: ""
-    # When it is pulled.
+    # Image pull policy.
     pullPolicy: IfNotPresent
-  # HTTP port; gRPC is that plus 10000, or minus 10000 above 55535. Part of every shard node's address, so it must not change later.
+  # HTTP port. The gRPC port is this port plus 10000, or minus 10000 if this port is above 55535. The port is part of
+  # every shard node's address, so do not change it after installation.
   port: 7638
-  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit, and at least `1g`.
+  # Maximum JVM heap, such as `4g`. If empty, the heap is a quarter of the container's memory limit, and at least `1g`.
   heap: ""
-  # Largest memory for small tables, filters and network buffers outside the heap.
+  # Maximum JVM direct memory, used for small tables, filters and network buffers.
   directMemory: 2g
-  # Further options of the JVM.
+  # Additional JVM options.
   javaOptions: ""
-  # As `settings`, for shard nodes alone.
+  # Environment variables for shard nodes only. They override `settings`.
   settings: {}
-  # CPU and memory. Beside heap and direct memory a node keeps request bodies, one-byte copies of vectors and the page cache: docs/limits.md.
+  # CPU and memory for each shard pod. In addition to the heap and direct memory, allow for request bodies, quantized
+  # vectors and the page cache. See docs/reference/limits.md.
   resources:
     requests:
       cpu: 500m
@@ -69,117 +79,125 @@ shard:
     limits:
       memory: 6Gi
   persistence:
-    # Whether a node's data outlives its pod. Without it a pod that is replaced comes back as another, empty node.
+    # Stores each node's data on a persistent volume. If false, a replaced pod starts as a new, empty node.
     enabled: true
-    # Storage class of the volumes. Empty: the cluster's default one.
+    # Storage class of the volumes. If empty, the cluster's default class is used.
     storageClass: ""
     # Access modes of the volumes.
     accessModes: [ReadWriteOnce]
     # Size of each volume.
     size: 50Gi
-    # Annotations of the volume claims.
+    # Annotations for the PersistentVolumeClaims.
     annotations: {}
-  # `RollingUpdate`: an upgrade replaces the pods of each group one after the other, all groups at the same time. `OnDelete`: you delete pods when you want each replaced.
+  # StatefulSet update strategy. `RollingUpdate` replaces one pod at a time in each group, and updates all groups in
+  # parallel. `OnDelete` replaces a pod only when you delete it.
   updateStrategy: RollingUpdate
-  # `hard`: two members of one group never run on one machine, `soft`: they do only where nothing else is free, `none`.
+  # Pod anti-affinity between the members of a group. `hard` requires different Kubernetes nodes, `soft` prefers them,
+  # and `none` sets no rule.
   antiAffinity: soft
-  # Label of machines over whose values the members of a group are spread. Empty: they are not.
+  # Topology key for spreading the members of a group. If empty, no spread constraint is set.
   spreadOver: topology.kubernetes.io/zone
-  # Takes the place of the affinity that `antiAffinity` makes.
+  # Affinity for shard pods. If set, it replaces the rule from `antiAffinity`.
   affinity: {}
-  # Labels that a machine must have.
+  # Node selector for shard pods.
   nodeSelector: {}
-  # Taints that are borne.
+  # Tolerations for shard pods.
   tolerations: []
-  # Priority class of the pods.
+  # Priority class for shard pods.
   priorityClassName: ""
-  # Further annotations of the pods.
+  # Additional annotations for shard pods.
   podAnnotations: {}
-  # Further labels of the pods.
+  # Additional labels for shard pods.
   podLabels: {}
-  # Seconds that a start may take: recovery reads the log that the last checkpoint does not cover.
+  # Startup probe limit, in seconds. Allow time to replay the log after the last checkpoint.
   startupSeconds: 1800
-  # Seconds from SIGTERM to SIGKILL. All but 30 of them a pod goes on while the cluster could not do without it: a primary whose replicas are all stale, an owner of the metadata while another one is away. Then it hands over, which takes at most 7, ends its requests and writes a checkpoint.
+  # Seconds from SIGTERM to SIGKILL. A pod delays its shutdown while it is a primary whose replicas are all stale, or a
+  # metadata owner while another owner is down. The delay is at most this value minus 30 seconds. The pod then hands
+  # over its roles (at most 7 seconds), finishes its requests and writes a checkpoint.
   terminationGracePeriodSeconds: 120
 
 coordinator:
   image:
-    # Image of a coordinator; how it is built: docker/README.md.
+    # Image repository for coordinators. To build the image, see docker/README.md.
     repository: lynse-coordinator
-    # Its tag. Empty: the chart's appVersion.
+    # Image tag. If empty, the chart's `appVersion` is used.
     tag: ""
-    # When it is pulled.
+    # Image pull policy.
     pullPolicy: IfNotPresent
-  # Coordinators. All serve requests, one leads.
+  # Number of coordinators. All of them serve requests, and one is the leader.
   replicas: 2
   # HTTP port.
   port: 7637
-  # Maximum JVM heap, such as `4g`. Empty: a quarter of the container's memory limit, and at least `512m`.
+  # Maximum JVM heap, such as `4g`. If empty, the heap is a quarter of the container's memory limit, and at least
+  # `512m`.
   heap: ""
-  # Largest memory outside the heap for network buffers.
+  # Maximum JVM direct memory, used for network buffers.
   directMemory: 1g
-  # Further options of the JVM.
+  # Additional JVM options.
   javaOptions: ""
-  # As `settings`, for coordinators alone.
+  # Environment variables for coordinators only. They override `settings`.
   settings: {}
-  # CPU and memory. A coordinator keeps request bodies outside the heap: docs/limits.md.
+  # CPU and memory for each coordinator pod. Allow for request bodies, which are stored outside the heap. See
+  # docs/reference/limits.md.
   resources:
     requests:
       cpu: 250m
       memory: 1Gi
     limits:
       memory: 3Gi
-  # `hard`: two coordinators never run on one machine, `soft`: they do only where nothing else is free, `none`.
+  # Pod anti-affinity between coordinators. `hard` requires different Kubernetes nodes, `soft` prefers them, and `none`
+  # sets no rule.
   antiAffinity: soft
-  # Label of machines over whose values the coordinators are spread. Empty: they are not.
+  # Topology key for spreading the coordinators. If empty, no spread constraint is set.
   spreadOver: topology.kubernetes.io/zone
-  # Takes the place of the affinity that `antiAffinity` makes.
+  # Affinity for coordinator pods. If set, it replaces the rule from `antiAffinity`.
   affinity: {}
-  # Labels that a machine must have.
+  # Node selector for coordinator pods.
   nodeSelector: {}
-  # Taints that are borne.
+  # Tolerations for coordinator pods.
   tolerations: []
-  # Priority class of the pods.
+  # Priority class for coordinator pods.
   priorityClassName: ""
-  # Further annotations of the pods.
+  # Additional annotations for coordinator pods.
   podAnnotations: {}
-  # Further labels of the pods.
+  # Additional labels for coordinator pods.
   podLabels: {}
-  # Seconds that a start may take. A first start waits for all shard nodes.
+  # Startup probe limit, in seconds. At the first start, a coordinator waits for all shard nodes.
   startupSeconds: 600
-  # Seconds that a pod goes on serving after it was taken out of the Service, until all have heard of that.
+  # Seconds for which a terminating pod keeps serving, so that its removal from the Service can propagate.
   preStopSeconds: 5
-  # Seconds from there to SIGKILL, the ones above included.
+  # Seconds from the start of termination to SIGKILL, including `preStopSeconds`.
   terminationGracePeriodSeconds: 60
 
 service:
   # Type of the Service that clients use.
   type: ClusterIP
-  # Its port.
+  # Port of the Service.
   port: 7637
-  # Its annotations.
+  # Annotations for the Service.
   annotations: {}
 
 ingress:
-  # Whether there is an Ingress in front of the coordinators.
+  # Creates an Ingress for the coordinators.
   enabled: false
-  # Its class. Empty: the cluster's default one.
+  # Ingress class. If empty, the cluster's default class is used.
   className: ""
-  # Its annotations. Bodies may have 512 MB here; most controllers allow far less by default.
+  # Annotations for the Ingress. Lynse accepts request bodies of up to 512 MB, but most controllers have a much lower
+  # default limit.
   annotations: {}
-  # Host names.
+  # Host names of the Ingress.
   hosts: [lynse.local]
-  # Path below which the API is found; it is not cut off.
+  # Path prefix that is routed to the API. The Ingress does not strip the prefix.
   path: /
-  # TLS, as in an Ingress: a list of `secretName` and `hosts`.
+  # TLS configuration of the Ingress, as a list of objects with `secretName` and `hosts`.
   tls: []
 
 serviceAccount:
-  # Whether the pods get an account of their own. They never call Kubernetes.
+  # Creates a ServiceAccount for the pods. The pods never call the Kubernetes API.
   create: true
-  # Its name. Empty: the chart's full name, or `default` where none is created.
+  # Name of the ServiceAccount. If empty, the chart's full name is used, or `default` if `create` is false.
   name: ""
-  # Its annotations.
+  # Annotations for the ServiceAccount.
   annotations: {}
 
 # Security context of the pods.
@@ -199,15 +217,16 @@ containerSecurityContext:
     drop: [ALL]
 
 podDisruptionBudget:
-  # Whether a drain of machines takes at most one shard node and one coordinator at a time.
+  # Creates PodDisruptionBudgets, so that a drain evicts at most one shard pod and one coordinator pod at a time.
   enabled: true
 
 networkPolicy:
-  # Whether only the flows of docs/operations/ports.md are let through.
+  # Creates NetworkPolicies that allow only the traffic listed in docs/operations/ports.md.
   enabled: true
-  # Who may use the coordinators, as peers of a NetworkPolicy: name the Ingress' controller and what comes by a load balancer, too. Empty: everyone.
+  # NetworkPolicy peers that can connect to the coordinators. Include the Ingress controller and any load balancer
+  # sources. If empty, all sources are allowed.
   clients: []
-  # Who may scrape all of them, as peers of a NetworkPolicy.
+  # NetworkPolicy peers that can scrape metrics from shard pods and coordinator pods.
   scrapers:
     - namespaceSelector:
         matchLabels:
@@ -225,24 +244,25 @@ networkPolicy:
 
 monitoring:
   serviceMonitor:
-    # Whether the Prometheus Operator is told to scrape the pods. It uses the keys of `auth`.
+    # Configures the Prometheus Operator to scrape the pods, with the keys from `auth`.
     enabled: false
-    # Time between two scrapes.
+    # Scrape interval.
     interval: 15s
-    # Time that a scrape may take.
+    # Scrape timeout.
     scrapeTimeout: 10s
-    # Labels by which a Prometheus chooses its monitors.
+    # Labels for the ServiceMonitors, to match the `serviceMonitorSelector` of your Prometheus.
     labels: {}
   prometheusRule:
-    # Whether the alerts of monitoring/alerts.yaml are given to the Prometheus Operator. With `serviceMonitor` they cover this release only. Otherwise they cover all `lynse-shard` and `lynse-coordinator` scrape jobs.
+    # Creates a PrometheusRule from monitoring/alerts.yaml. If `serviceMonitor` is enabled, the alerts cover only this
+    # release. Otherwise they cover all `lynse-shard` and `lynse-coordinator` scrape jobs.
     enabled: false
-    # Labels by which a Prometheus chooses its rules.
+    # Labels for the PrometheusRule, to match the `ruleSelector` of your Prometheus.
     labels: {}
   dashboards:
-    # Whether Grafana's dashboards are given to its sidecar, in a ConfigMap.
+    # Creates a ConfigMap with the dashboards, for the Grafana sidecar to load.
     enabled: false
-    # Labels by which the sidecar finds them.
+    # Labels that the Grafana sidecar uses to find the ConfigMap.
     labels:
       grafana_dashboard: "1"
-    # Annotations of the ConfigMap.
+    # Annotations for the ConfigMap.
     annotations: {}

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs the real Python client against real processes, or ends with 75 where there is none (client.sh). Needs the built jars: mvn -DskipTests package.
+# Runs LynseDB's Python client against real server processes. Requires the jars (mvn -DskipTests package).
+# Exits with 75 if client.sh cannot install the client.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 python=$("$here/client.sh")

@@ -1,4 +1,4 @@
-# What .ci/kubernetes installs: images that were built on the spot, on one small machine.
+# The values that .ci/kubernetes installs: locally built images on one small machine.
 groups:
   - name: sg0
     replicas: 1
@@ -10,7 +10,7 @@ shard:
   image:
     tag: check
   heap: 512m
-  terminationGracePeriodSeconds: 330 # a start takes minutes where eight share two cores
+  terminationGracePeriodSeconds: 330 # Startup takes minutes when eight JVMs share two cores.
   resources:
     requests:
       cpu: 50m

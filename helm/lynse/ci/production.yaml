@@ -1,4 +1,4 @@
-# Everything that can be switched on.
+# Enables every optional feature.
 imagePullSecrets:
   - name: registry
 groups:

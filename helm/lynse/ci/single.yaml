@@ -1,4 +1,4 @@
-# As little as can be: one node that forgets, an account and a Secret that are there already.
+# The smallest installation: one shard node without persistence, an existing ServiceAccount and an existing Secret.
 fullnameOverride: small
 groups:
   - name: only

@@ -1,5 +1,6 @@
-# What is worth a message or a call; docs/operations/monitor.md tells what to do. Compose and the chart both use this file.
-# Scrape jobs are named lynse-shard and lynse-coordinator. critical: requests fail or rows are at risk; warning: they may soon; info: ask why.
+# Prometheus alert rules, used by both Docker Compose and the chart. For the runbook, see docs/operations/monitor.md.
+# The scrape jobs must be named lynse-shard and lynse-coordinator.
+# Severities: critical (requests fail or data is at risk), warning (either may happen soon), info (check the cause).
 # The target label `release` separates clusters that share a Prometheus, so every aggregation keeps it.
 # Every selector matches any release. The chart replaces that matcher with its own release.
 groups:
@@ -10,29 +11,29 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "shard node {{ $labels.instance }} does not answer a scrape"
-          description: "Its process, machine or network is away, or the key for scraping is wrong. Its group goes on with another member, if it has one that is active."
+          summary: "Shard node {{ $labels.instance }} cannot be scraped"
+          description: "The process, host or network is down, or the scrape uses a wrong key. The shard group continues to serve if it has another in-sync member."
       - alert: LynseShardNotReady
         expr: lynse_ready{job="lynse-shard",release=~".*"} == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "shard node {{ $labels.instance }} is not ready"
-          description: "GET /readyz there names the trouble."
+          summary: "Shard node {{ $labels.instance }} is not ready"
+          description: "GET /readyz on the node returns the reason."
       - alert: LynseShardUnhealthy
         expr: min by (release, group, node) (lynse_node_healthy{release=~".*"}) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "coordinators do not take {{ $labels.node }} of group {{ $labels.group }} for healthy"
-          description: "GET /cluster_info tells its state and the reason: silent, a wrong key, another cluster's node, gRPC that is blocked."
+          summary: "Coordinators report {{ $labels.node }} of group {{ $labels.group }} as not healthy"
+          description: "GET /cluster_info returns the node's state and the reason. Typical causes: the node is unresponsive, uses a wrong key or belongs to another cluster, or gRPC is blocked."
       - alert: LynseCoordinatorDown
         expr: up{job="lynse-coordinator",release=~".*"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "coordinator {{ $labels.instance }} does not answer a scrape"
-          description: "Clients that know its address alone are cut off."
+          summary: "Coordinator {{ $labels.instance }} cannot be scraped"
+          description: "Clients that use only this coordinator's address cannot reach the cluster. Check the process, host and network."
       - alert: LynseNoCoordinator
         # Fires for a release that has targets but no coordinator that is up, or if there are no targets at all.
         expr: >-
@@ -42,8 +43,8 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "no coordinator answers"
-          description: "No client is served, and nothing fails over."
+          summary: "No coordinator is up"
+          description: "Client requests fail, and failover is unavailable. Start a coordinator."
   - name: lynse-leadership
     rules:
       - alert: LynseGroupWithoutPrimary
@@ -51,10 +52,11 @@ groups:
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "shard group {{ $labels.group }} has no leading primary"
-          description: "Its rows take no writes. GET /cluster_info tells the reason."
+          summary: "Shard group {{ $labels.group }} has no working primary"
+          description: "Writes to this group fail. GET /cluster_info returns the reason."
       - alert: LynsePrimaryEpochChanged
-        # The coordinator that had it decided tells the cause. Where that one ended before it was scraped, the epoch alone tells of it, a minute later.
+        # The coordinator that ran the promotion reports its cause. If that coordinator exits before it is scraped, the
+        # epoch change triggers the alert one minute later, with the cause "unknown".
         expr: >-
           sum by (release, group, cause) (increase(lynse_promotions_total{release=~".*"}[10m])) > 0
             or on (release, group) label_replace(
@@ -62,35 +64,35 @@ groups:
               "cause", "unknown", "", "")
         labels: {severity: info}
         annotations:
-          summary: "shard group {{ $labels.group }} got a new primary epoch in the last 10 minutes: {{ $labels.cause }}"
-          description: "docs/operations/monitor.md tells what each cause means. Expected when a node was stopped or started, or an operator asked for it."
+          summary: "Shard group {{ $labels.group }} started a new primary epoch in the last 10 minutes (cause: {{ $labels.cause }})"
+          description: "This is expected after a node stops or starts, or after an operator command. docs/operations/monitor.md explains each cause."
       - alert: LynseNoLeader
         expr: max by (release) (lynse_coordinator_leads{release=~".*"}) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "no coordinator leads"
-          description: "Data is served, but nothing fails over and nothing can be created, dropped or changed. Usually a majority of the metadata's owners is away."
+          summary: "No coordinator is the leader"
+          description: "Reads and writes continue, but failover and schema changes are unavailable. The usual cause is that the metadata owners have no quorum."
       - alert: LynseLeaderChanged
         expr: max by (release) (changes(lynse_lease_epoch{release=~".*"}[10m])) > 0
         labels: {severity: info}
         annotations:
-          summary: "another coordinator took the lead in the last 10 minutes"
-          description: "Expected when a coordinator was restarted. Often without that: look for pauses of the JVM, and at the network between coordinators and owners."
+          summary: "The leading coordinator changed in the last 10 minutes"
+          description: "This is expected after a coordinator restarts. If it recurs without restarts, check for JVM pauses and for network problems between coordinators and metadata owners."
       - alert: LynseMetadataDegraded
         expr: max by (release) (lynse_metadata_degraded{release=~".*"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "an owner of the cluster's metadata is away or without its copy"
-          description: "With one more of three, nothing fails over. GET /coordinator_status names it under metadata.degraded_reasons."
+          summary: "A metadata owner is down or has lost its metadata"
+          description: "With three owners, one more failure disables failover. GET /coordinator_status names the owner in metadata.degraded_reasons."
       - alert: LynseMetadataStuck
         expr: max by (release) (lynse_meta_decides{release=~".*"}) == 0
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "the cluster's metadata cannot change"
-          description: "A majority of its owners is away: data is served, but nothing fails over. Bring owners back; docs/metadata.md tells what to do when they are lost."
+          summary: "The cluster metadata cannot be updated"
+          description: "The metadata owners have no quorum. Reads and writes continue, but failover is unavailable. Restart the owners. If they are permanently lost, see docs/internals/metadata.md."
   - name: lynse-data
     rules:
       - alert: LynseReplicaStale
@@ -98,64 +100,64 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "replica {{ $labels.node }} of group {{ $labels.group }} is stale"
-          description: "It cannot take over. It comes back by itself while it runs and reaches its primary; a copy of files takes its time."
+          summary: "Replica {{ $labels.node }} of group {{ $labels.group }} is stale"
+          description: "The replica is out of sync and cannot be promoted automatically. It catches up automatically if it is running and can reach its primary. A rebuild from a snapshot takes longer."
       - alert: LynseGroupWithoutReplica
-        # One that was never given a replica is no news: each replica has one of the states.
+        # The second condition excludes groups that have no replicas configured. Each replica is in one of the states.
         expr: >-
           max by (release, group) (lynse_replica_state{state="active",release=~".*"}) == 0
             and max by (release, group) (lynse_replica_state{release=~".*"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "shard group {{ $labels.group }} has no active replica"
-          description: "Its newest rows are on one disk, and nobody can take over."
+          summary: "Shard group {{ $labels.group }} has no in-sync replica"
+          description: "The latest writes exist on only one disk, and the group cannot fail over. GET /cluster_info returns the state of each replica."
       - alert: LynseReplicaLags
         expr: max by (release, group, node) (lynse_replication_lag_seconds{release=~".*"}) > 30
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} of group {{ $labels.group }} is {{ $value | humanizeDuration }} behind"
-          description: "Look at its disk, its CPU and the network. One that falls too far behind is filled from files (docs/limits.md)."
+          description: "Check the node's disk, CPU and network. A replica that lags too far is rebuilt from a snapshot. See docs/reference/limits.md."
       - alert: LynseMembersDiffer
         expr: max by (release, group, node) (lynse_replica_differs{release=~".*"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.node }} of group {{ $labels.group }} has other rows than its primary"
-          description: "Each has what was written to its disk, so nobody but a person can tell which copy is wrong. GET /cluster_info names the collections; docs/damage.md tells what to do."
+          summary: "Rows on {{ $labels.node }} of group {{ $labels.group }} differ from the primary's"
+          description: "Both members pass their own integrity checks, so an operator must decide which one is correct. GET /cluster_info names the collections. See docs/operations/corruption.md."
       - alert: LynseCopyDamaged
         expr: lynse_quarantined{release=~".*"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "the copy on {{ $labels.instance }} is damaged and serves nothing"
-          description: "GET /readyz there tells what was found; docs/damage.md what to do."
+          summary: "Data on {{ $labels.instance }} is corrupt, and the node serves no data"
+          description: "GET /readyz on the node describes the corruption. See docs/operations/corruption.md."
       - alert: LynseCopyGivenUp
         expr: lynse_copy_given_up{release=~".*"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "the copy on {{ $labels.instance }} is known to be bad and waits for another member's files"
-          description: "Its disk altered something, or it holds other rows than its primary. It is filled anew by itself while its group has another member; the log tells what was found."
+          summary: "Data on {{ $labels.instance }} is marked for a rebuild"
+          description: "The node found corruption on its disk, or its rows differ from the primary's. It is rebuilt automatically if its group has another member. The node's log gives the details."
       - alert: LynseCollectionUnavailable
         expr: lynse_unavailable_collections{release=~".*"} > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} collection(s) on {{ $labels.instance }} answer nothing"
-          description: "GET /readyz there names them with the reason."
+          summary: "{{ $value }} collection(s) on {{ $labels.instance }} are unavailable"
+          description: "GET /readyz on the node lists the collections and the reasons."
       - alert: LynseDiskLow
         expr: lynse_disk_level{level="low",release=~".*"} == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "the disk of {{ $labels.instance }} is below its soft mark"
-          description: "Give it room before the hard mark, below which writes are refused. docs/limits.md has the marks."
+          summary: "Free disk space on {{ $labels.instance }} is below the soft watermark"
+          description: "Free some space or enlarge the disk. Below the hard watermark, the node rejects writes. See docs/reference/limits.md."
       - alert: LynseDiskFull
         expr: lynse_disk_level{level="full",release=~".*"} == 1 or lynse_log_stalled{release=~".*"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "the disk of {{ $labels.instance }} is full: writes are refused"
-          description: "Reads, deletes and compaction go on. Give it room: a larger disk, or drop what is not needed."
+          summary: "The disk of {{ $labels.instance }} is full, and writes are rejected"
+          description: "Reads, deletes and compaction continue. Enlarge the disk, or drop data that you do not need."
   - name: lynse-requests
     rules:
       - alert: LynseSlowQueries
@@ -165,19 +167,19 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.route }} takes {{ $value | humanizeDuration }} on average at {{ $labels.instance }}"
-          description: "Look at CPU, at collections that are scanned for lack of an index (lynse_index_state), and at k."
+          summary: "{{ $labels.route }} takes {{ $value | humanizeDuration }} on average on {{ $labels.instance }}"
+          description: "Check CPU usage, the k of the searches, and whether collections are scanned because they have no index (lynse_index_state)."
       - alert: LynseRequestsFail
         expr: sum by (release, job, instance) (increase(lynsedb_http_request_errors_by_kind_total{kind=~"server_5xx|handler_failure",release=~".*"}[5m])) > 5
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} failed {{ $value | humanize }} requests in 5 minutes"
-          description: "Reads or writes that clients saw fail. Each answer, and the log, names the group, the node and the reason."
+          description: "Clients received server errors for reads or writes. The error responses and the log name the group, the node and the reason."
       - alert: LynseRequestMemoryShort
         expr: sum by (release, job, instance, kind) (increase(lynse_request_memory_refused_total{release=~".*"}[5m])) > 5
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} had no {{ $labels.kind }} memory for {{ $value | humanize }} requests in 5 minutes"
-          description: "Clients got 429. Fewer or smaller requests at a time, or more memory: docs/limits.md."
+          summary: "{{ $labels.instance }} rejected {{ $value | humanize }} requests in 5 minutes for lack of {{ $labels.kind }} memory"
+          description: "Clients received HTTP 429. Reduce the size or concurrency of requests, or add memory. See docs/reference/limits.md."

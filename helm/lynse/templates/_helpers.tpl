@@ -44,11 +44,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- default (printf "%s-keys" (include "lynse.fullname" .)) .Values.auth.existingSecret -}}
 {{- end -}}
 
-{{- /* Non-empty where clients, and shard nodes, ask for a key. */ -}}
+{{- /* These two helpers are non-empty if the client key or the shard key, respectively, is configured. */ -}}
 {{- define "lynse.hasClientKey" -}}{{ if or .Values.auth.existingSecret .Values.auth.clientKey }}yes{{ end }}{{- end -}}
 {{- define "lynse.hasShardKey" -}}{{ if or .Values.auth.existingSecret .Values.auth.shardKey }}yes{{ end }}{{- end -}}
 
-{{- /* The port rule of the product: clients and nodes find the gRPC port by it. */ -}}
+{{- /* Derives the gRPC port from the HTTP port. This must match the rule that the services use. */ -}}
 {{- define "lynse.grpcPort" -}}
 {{- $port := int .Values.shard.port -}}
 {{- if gt $port 55535 }}{{ sub $port 10000 }}{{ else }}{{ add $port 10000 }}{{ end -}}
@@ -77,7 +77,7 @@ So an existing StatefulSet keeps its name, which identifies its volumes and its 
 {{- .Release.Namespace }}/{{ .Release.Name -}}
 {{- end -}}
 
-{{- /* Address of a shard node. Arguments: root, node ("sg0-0"). The name stays when the pod gets another IP. */ -}}
+{{- /* Address of a shard node. The address is stable when the pod's IP changes. Arguments: root, node ("sg0-0"). */ -}}
 {{- define "lynse.nodeUri" -}}
 {{- $full := include "lynse.fullname" .root -}}
 {{- $ordinalSuffix := regexFind "-[0-9]+$" .node -}}
@@ -85,11 +85,14 @@ So an existing StatefulSet keeps its name, which identifies its volumes and its 
 http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}:{{ .root.Values.shard.port }}
 {{- end -}}
 
-{{- /* All shard nodes by name, the first of every group before the second of any, so that the first three lie in as many groups as can be. */ -}}
+{{- /*
+Names of all shard nodes, sorted by ordinal and then by group. The first three nodes therefore belong to as many groups
+as possible.
+*/ -}}
 {{- define "lynse.nodes" -}}
 {{- $names := list -}}
 {{- range .Values.groups }}{{ $names = append $names .name }}{{ end -}}
-{{- if ne (len $names) (len (uniq $names)) }}{{ fail "groups: two groups have one name" }}{{ end -}}
+{{- if ne (len $names) (len (uniq $names)) }}{{ fail "groups: duplicate group name. Give each group a unique name." }}{{ end -}}
 {{- $most := 0 -}}
 {{- range .Values.groups }}{{ $most = max $most (int .replicas) }}{{ end -}}
 {{- $nodes := list -}}
@@ -99,14 +102,17 @@ http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namesp
 {{- $nodes | toJson -}}
 {{- end -}}
 
-{{- /* An even number bears no more losses than the odd one below. */ -}}
+{{- /*
+The metadata owners. Their number must be odd, because an even number tolerates no more failures than the next lower odd
+number.
+*/ -}}
 {{- define "lynse.owners" -}}
 {{- $nodes := include "lynse.nodes" . | fromJsonArray -}}
 {{- $owners := .Values.cluster.metadataOwners -}}
 {{- if not $owners }}{{ $owners = ternary (slice $nodes 0 (min 3 (len $nodes))) (slice $nodes 0 1) (ge (len $nodes) 3) }}{{ end -}}
-{{- if eq (mod (len $owners) 2) 0 }}{{ fail "cluster.metadataOwners: name an odd number of nodes" }}{{ end -}}
+{{- if eq (mod (len $owners) 2) 0 }}{{ fail "cluster.metadataOwners: the list must contain an odd number of nodes." }}{{ end -}}
 {{- range $owners -}}
-{{- if not (has . $nodes) }}{{ fail (printf "cluster.metadataOwners: there is no node %s; there are %s" . (join ", " $nodes)) }}{{ end -}}
+{{- if not (has . $nodes) }}{{ fail (printf "cluster.metadataOwners: there is no node %s. Valid nodes: %s" . (join ", " $nodes)) }}{{ end -}}
 {{- end -}}
 {{- $owners | toJson -}}
 {{- end -}}
@@ -139,7 +145,7 @@ http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namesp
   value: {{ printf "%s -XX:MaxDirectMemorySize=%s %s" $heap .service.directMemory .service.javaOptions | trim | quote }}
 {{- end -}}
 
-{{- /* Numbers reach templates as floats: 10000000 must not become 1e+07. */ -}}
+{{- /* Formats a value as a quoted string. Helm parses numbers as floats, and 10000000 must not become 1e+07. */ -}}
 {{- define "lynse.text" -}}
 {{- if kindIs "float64" . }}{{ if eq . (floor .) }}{{ int64 . | toString | quote }}{{ else }}{{ toString . | quote }}{{ end }}
 {{- else }}{{ toString . | quote }}{{ end -}}
@@ -149,7 +155,10 @@ http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namesp
 {{ printf "%s:%s" .image.repository (default .root.Chart.AppVersion .image.tag) | quote }}
 {{- end -}}
 
-{{- /* Where pods may run. Arguments: root, service, labels (of the pods that keep away from each other). */ -}}
+{{- /*
+Scheduling and other shared pod settings.
+Arguments: root, service, labels (select the pods for anti-affinity and topology spread).
+*/ -}}
 {{- define "lynse.placement" -}}
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
@@ -206,7 +215,10 @@ topologySpreadConstraints:
     - {port: 5353, protocol: TCP}
 {{- end -}}
 
-{{- /* Probes ask a process about itself alone, so a failing peer restarts nobody. Argument: seconds that a start may take. */ -}}
+{{- /*
+Each probe checks only the local process, so a failing peer never causes a restart.
+Argument: the startup limit in seconds.
+*/ -}}
 {{- define "lynse.probes" -}}
 startupProbe:
   httpGet: {path: /healthz, port: http}
@@ -225,7 +237,10 @@ readinessProbe:
   failureThreshold: 2
 {{- end -}}
 
-{{- /* A pod that asks the coordinators for something and ends. Arguments: root, name, script; `ask PATH [JSON]` prints an answer. */ -}}
+{{- /*
+Spec of a pod that runs a script against the coordinators and exits. Arguments: root, name, script.
+In the script, `ask PATH [JSON]` sends a request and prints the response.
+*/ -}}
 {{- define "lynse.clientPod" -}}
 restartPolicy: Never
 {{- with .root.Values.imagePullSecrets }}

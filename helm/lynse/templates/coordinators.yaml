@@ -25,7 +25,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # Coordinators look at the nodes of their file: they start anew when it names others.
+        # Coordinators read their nodes from cluster.json. This checksum restarts them when the file changes.
         checksum/cluster: {{ include "lynse.clusterJson" . | sha256sum }}
         {{- with .Values.coordinator.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -115,7 +115,7 @@ spec:
         - name: cluster
           configMap:
             name: {{ $full }}-cluster
-        # A cache: the owners of the metadata have the truth.
+        # This volume is only a cache. The metadata owners store the authoritative state.
         - name: data
           emptyDir: {}
         - name: tmp

@@ -1,6 +1,7 @@
 {{- if .Values.podDisruptionBudget.enabled }}
 {{- $api := ternary "policy/v1" "policy/v1beta1" (semverCompare ">=1.21.0-0" .Capabilities.KubeVersion.Version) }}
-# One budget for all shard nodes: the owners of the metadata are spread over the groups, and two that are away at once may be a majority.
+# All shard pods share one budget. The metadata owners are spread across groups, so evicting two pods from different
+# groups could break the quorum.
 apiVersion: {{ $api }}
 kind: PodDisruptionBudget
 metadata:

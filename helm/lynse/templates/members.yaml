@@ -1,19 +1,24 @@
-{{- /* Has the cluster take in the pods that the chart has now, and let go of those that it has no more. Each request once more is no error. */ -}}
+{{- /*
+Reconciles the cluster's membership with the chart: adds new pods and removes pods that no longer exist. Every request
+is idempotent.
+*/ -}}
 {{- define "lynse.settleMembers" -}}
 {{- $full := include "lynse.fullname" . -}}
-insist() { # new pods have to start first, and a primary that is taken away has to hand over
+insist() { # Retries, because new pods must start first and a removed primary must hand over.
   until ask "$@"; do sleep 2; done
 }
-members() { # members PREFIX: the pods of one StatefulSet that are cluster members
+members() { # members PREFIX: prints the pods of one StatefulSet that are cluster members.
   until known=$(ask '/cluster_info?tables=false'); do sleep 2; done
-  echo "$known" | grep -o "\"$1-[0-9]*\.{{ $full }}-shards\.[^\" ]*\"" | tr -d '"' | sort -u # texts may name them, too
+  # Status messages can repeat an address.
+  echo "$known" | grep -o "\"$1-[0-9]*\.{{ $full }}-shards\.[^\" ]*\"" | tr -d '"' | sort -u
 }
 settle() { # settle GROUP URI...
   group=$1 first=$2
   prefix=${first%%-0.*} # http://STATEFULSET
   shift
   if [ -z "$(members "$prefix")" ]; then
-    others=$(shift; for uri; do printf ', "%s"' "$uri"; done) # all at once: a group with fewer members than a write needs is refused
+    # Add all members in one request. A group with fewer than min_active_members is rejected.
+    others=$(shift; for uri; do printf ', "%s"' "$uri"; done)
     insist /cluster/add-group "{\"name\": \"$group\", \"primary\": \"$first\", \"replicas\": [${others#, }]}"
   fi
   for uri; do

@@ -32,7 +32,7 @@ spec:
           key: {{ ternary $.Values.auth.shardKeyEntry $.Values.auth.clientKeyEntry $isShard }}
       {{- end }}
       relabelings:
-        # The jobs that alerts and dashboards ask for.
+        # Alerts and dashboards select on these job names.
         - targetLabel: job
           replacement: lynse-{{ $component }}
         - sourceLabels: [__meta_kubernetes_pod_name]

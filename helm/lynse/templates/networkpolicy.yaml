@@ -15,14 +15,14 @@ spec:
     matchLabels: {{- $shard | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    # Coordinators: data and metadata by gRPC, HTTP as the way that is left when gRPC is blocked.
+    # From coordinators: data and metadata over gRPC, and HTTP as the fallback if gRPC is blocked.
     - from:
         - podSelector:
             matchLabels: {{- $coordinator | nindent 14 }}
       ports:
         - {port: {{ .Values.shard.port }}, protocol: TCP}
         - {port: {{ $grpc }}, protocol: TCP}
-    # Shard nodes: replication, files and the metadata's Raft, all by gRPC.
+    # From shard nodes: replication, snapshot transfer and Raft, all over gRPC.
     - from:
         - podSelector:
             matchLabels: {{- $shard | nindent 14 }}
@@ -60,7 +60,7 @@ spec:
     matchLabels: {{- $coordinator | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    # Clients and scrapers, the other coordinators, which send on what the leader must do, and the chart's own hooks.
+    # From clients, scrapers, the chart's hooks, and other coordinators that forward requests to the leader.
     - ports:
         - {port: {{ .Values.coordinator.port }}, protocol: TCP}
       {{- with .Values.networkPolicy.clients }}

@@ -1,5 +1,6 @@
 {{- $full := include "lynse.fullname" . }}
-# Gives every shard node a name of its own, before it is ready too: members find each other while they start.
+# Gives each shard node a stable DNS name. The name resolves before the pod is ready, because members connect to each
+# other during startup.
 apiVersion: v1
 kind: Service
 metadata:

@@ -13,7 +13,7 @@ metadata:
 spec:
   serviceName: {{ $full }}-shards
   replicas: {{ add1 $group.replicas }}
-  # A member needs no other one to start.
+  # Members start independently of each other.
   podManagementPolicy: Parallel
   updateStrategy:
     type: {{ $.Values.shard.updateStrategy }}
@@ -43,7 +43,8 @@ spec:
               value: {{ $.Values.shard.port | quote }}
             - name: LYNSE_DATA_DIR
               value: /data
-            # Several groups are updated at a time, and for the next pod of one the last is ready before it has all that it missed.
+            # A rolling update changes several groups at once, and a restarted pod is ready before it has caught up.
+            # This setting makes the next pod delay its shutdown until the cluster no longer depends on it.
             - name: LYNSE_STOP_WAIT
               value: {{ max 0 (sub $.Values.shard.terminationGracePeriodSeconds 30) }}s
             {{- if include "lynse.hasShardKey" $ }}

@@ -1,4 +1,4 @@
-<!-- The owners that the linearizability tests run in processes of their own. -->
+<!-- Logging for the metadata owners that the linearizability tests run as separate processes. -->
 <configuration>
   <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %kvp- %msg%n</pattern></encoder>

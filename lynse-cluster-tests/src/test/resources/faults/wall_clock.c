@@ -1,5 +1,5 @@
-/* A wall clock that can be set for one process: the seconds in the file WALL_CLOCK_OFFSET, a long, are added to it. Clocks that only go forward stay
-   as they are. (libfaketime, which can do this, makes a JVM hang.) */
+/* Shifts the wall clock of one process. The file named by WALL_CLOCK_OFFSET contains the offset in seconds, as a long.
+   Monotonic clocks are unchanged. libfaketime offers the same feature, but it makes the JVM hang. */
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-# Each alert fires in its fault, and neither before nor afterwards: promtool test rules.
+# Checks that each alert fires during its fault, and not before or after it. Run with `promtool test rules`.
 rule_files: [../../../../../helm/lynse/monitoring/alerts.yaml]
 evaluation_interval: 15s
 tests:

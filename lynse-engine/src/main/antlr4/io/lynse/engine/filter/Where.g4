@@ -1,5 +1,5 @@
-// What may stand behind `where`: a condition over the fields of a row (wire contract 7.8).
-// No rule calls itself on its left, and two tokens always tell which way to go: a long condition is read in one pass.
+// The grammar of the `where` filter: a condition on the fields of a row. See docs/guides/filters.md.
+// The grammar has no left recursion and needs at most two tokens of lookahead, so a long filter is parsed in one pass.
 grammar Where;
 
 options { caseInsensitive = true; }
