@@ -15,7 +15,7 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Lynse</name>
-  <description>A distributed vector database that speaks LynseDB's HTTP API</description>
+  <description>A distributed vector database with the HTTP API of LynseDB</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -39,8 +39,8 @@
 
   <properties>
     <!--
-      Newer than Spring Boot's: before 1.85 a channel whose host name was unknown for a moment could buffer all calls from then on (grpc-java 12958).
-      That is what a node whose network was away looks like to the others.
+      Overrides Spring Boot's version. Before 1.85, a channel could buffer all calls indefinitely after a temporary DNS
+      failure (grpc-java issue 12958). A node's network outage causes such a failure on its peers.
     -->
     <grpc-java.version>1.85.1</grpc-java.version>
     <java.version>25</java.version>
@@ -62,10 +62,13 @@
     <spotless.version>3.11.0</spotless.version>
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
 
-    <!-- Netty and protobuf still use Unsafe; the vector module is added where kernels run (engine, shard). -->
+    <!-- Netty and protobuf use Unsafe. Modules that run vector kernels also add the vector module. -->
     <lynse.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</lynse.jvm>
     <lynse.test.jvm>${lynse.jvm}</lynse.test.jvm>
-    <!-- Of *IT and *E2E, which mostly start and wait: half the processor time. Kernels and benches, in engine and shard service, need the second compiler. -->
+    <!--
+      JVM options for *IT and *E2E, which mostly start processes and wait. Using only the C1 compiler halves their CPU
+      time. Modules that test vector kernels or benchmarks need C2, and override this.
+    -->
     <lynse.it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.it.jvm>
 
     <!-- These defaults select the first test tier. The profiles below select the others: see CONTRIBUTING.md. -->
@@ -130,7 +133,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <executions>
-            <!-- After the jar is repackaged: whoever starts it by bin/lynse waits half as long. -->
+            <!--
+              Creates the CDS archive after the jar is repackaged. The archive halves the startup time of bin/lynse.
+            -->
             <execution>
               <id>prepare-start</id>
               <phase>package</phase>
@@ -154,7 +159,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- mvn itself may run on JDK 17: everything is compiled and tested with the JDK 25 found here. -->
+      <!-- Maven itself may run on JDK 17. Compilation and tests use the JDK 25 that this plugin selects. -->
       <!--
         This plugin is not marked as thread-safe, and .mvn/jvm.config silences Maven's warning about that.
         The parent module discovers the JDKs before any other module starts.
@@ -193,7 +198,7 @@
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            <!-- As fast, for 40 % less processor time: each module has two compilers that live for half a minute. -->
+            <!-- The compiler JVMs run for only about 30 s, so these options save 40% of CPU time at the same speed. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
             <arg>-J-XX:+UseSerialGC</arg>
@@ -267,7 +272,7 @@
         <configuration>
           <argLine>${lynse.test.jvm} ${lynse.it.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Tests run against the classes; the runnable jar carries its own classifier. -->
+          <!-- The runnable jar has a classifier, so that tests can depend on the plain classes. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes>
             <include>${lynse.it.classes}</include>
@@ -276,7 +281,9 @@
           <excludedGroups>${lynse.test.excluded}</excludedGroups>
           <forkCount>${lynse.test.forks}</forkCount>
           <systemPropertyVariables>
-            <!-- Alone, the number would be taken for a property of Maven's, which is empty. -->
+            <!--
+              Without the prefix, Maven would resolve the fork number as one of its own properties, which is empty.
+            -->
             <lynse.test.jvm.name>jvm-${surefire.forkNumber}</lynse.test.jvm.name>
           </systemPropertyVariables>
         </configuration>
@@ -369,49 +376,49 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only the simulation of replication runs; see lynse-cluster-tests. -->
+    <!-- Runs only the replication simulation. See lynse-cluster-tests. -->
     <profile>
       <id>simulation</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Only the histories of the metadata's owners; see lynse-cluster-tests. -->
+    <!-- Runs only the linearizability tests of the metadata owners. See lynse-cluster-tests. -->
     <profile>
       <id>linearizability</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Only real processes under faults; see lynse-cluster-tests. -->
+    <!-- Runs only the fault-injection tests with real processes. See lynse-cluster-tests. -->
     <profile>
       <id>faults</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Only how long clients wait when a node goes away; see lynse-cluster-tests. -->
+    <!-- Measures only how long clients wait when a node fails. See lynse-cluster-tests. -->
     <profile>
       <id>kills</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Only whether alerts fire and are over; see lynse-cluster-tests. -->
+    <!-- Runs only the tests that alerts fire and resolve. See lynse-cluster-tests. -->
     <profile>
       <id>alerts</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Only the images, alone; see lynse-cluster-tests. -->
+    <!-- Runs only the container image tests. See lynse-cluster-tests. -->
     <profile>
       <id>containers</id>
       <properties>
         <skipTests>true</skipTests>
       </properties>
     </profile>
-    <!-- Only what replication costs; see lynse-cluster-tests. -->
+    <!-- Measures only the cost of replication. See lynse-cluster-tests. -->
     <profile>
       <id>costs</id>
       <properties>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-cli</artifactId>
-  <description>The lynse command</description>
+  <description>The lynse command-line client</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>

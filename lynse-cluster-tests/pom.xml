@@ -21,12 +21,12 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
-    <!-- What the Helm chart renders is read as Kubernetes' own types. -->
+    <!-- The chart tests parse the rendered manifests into Kubernetes model types. -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
-    <!-- Starts the images as the tests of an application would. -->
+    <!-- Starts the images the way an application's tests would. -->
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -90,7 +90,7 @@
         <test>AlertsRun</test>
       </properties>
     </profile>
-    <!-- mvn -Pcontainers verify: needs a docker daemon and the images that docker/check.sh builds -->
+    <!-- mvn -Pcontainers verify: requires a Docker daemon and the images that docker/check.sh builds -->
     <profile>
       <id>containers</id>
       <properties>
@@ -108,7 +108,7 @@
         <test>CostsRun</test>
       </properties>
     </profile>
-    <!-- mvn -Pplanted-bugs verify: the first seed that finds each -->
+    <!-- mvn -Pplanted-bugs verify: reports the first seed that detects each planted bug -->
     <profile>
       <id>planted-bugs</id>
       <properties>

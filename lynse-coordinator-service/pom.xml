@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-coordinator-service</artifactId>
-  <description>Routes, merges, heals</description>
+  <description>The coordinator: routes requests, merges search results and runs failover</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId></dependency>

@@ -11,8 +11,9 @@
   <description>Vector collections as a dataset: memtable, indexes, filters, search</description>
   <properties>
     <!--
-      Two of Lucene's assertions, which a running node does not have, contradict what tests do on purpose: that forcing a directory
-      never fails (PowerCutIT cuts the power there), and that no zero vector is compared by cosine (HnswRowsIT: such are unrelated to all).
+      Disables two Lucene assertions that tests violate on purpose. Production nodes run without assertions. One asserts
+      that the fsync of a directory never fails, but tests simulate a power failure there. The other asserts that cosine
+      similarity never receives a zero vector, but Lynse treats a zero vector as unrelated to all vectors.
     -->
     <lynse.test.jvm>${lynse.jvm} --add-modules jdk.incubator.vector -da:org.apache.lucene.util.IOUtils -da:org.apache.lucene.util.VectorUtil</lynse.test.jvm>
     <lynse.it.jvm>-XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.it.jvm>
@@ -24,7 +25,7 @@
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
     <!-- Reads segments written by earlier releases after Lucene changes its default codec. -->
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-backward-codecs</artifactId><scope>runtime</scope></dependency>
-    <!-- Filters: a grammar instead of a parser by hand, and patterns of clients in linear time. -->
+    <!-- For filters: ANTLR generates the parser, and RE2/J matches client-supplied patterns in linear time. -->
     <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
@@ -61,7 +62,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>${lynse.test.forks}</forkCount> <!-- all other modules wait for this one, whose unit tests take minutes -->
+          <forkCount>${lynse.test.forks}</forkCount> <!-- Other modules wait for this module, and its unit tests take minutes. -->
         </configuration>
       </plugin>
     </plugins>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-http</artifactId>
-  <description>The public HTTP API, once, for both services</description>
+  <description>The public HTTP API, shared by the shard node and the coordinator</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-metadata</artifactId>
-  <description>The cluster image: commands, decide, records, apply; pure</description>
+  <description>The cluster metadata as a pure state machine: image, commands and change records</description>
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-proto</artifactId>
-  <description>The language both services speak: gRPC contract, ids, errors</description>
+  <description>Types that both services share: the gRPC contract, ids and errors</description>
 
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>lynse-shard-service</artifactId>
-  <description>One node: engine and network</description>
+  <description>The shard node: serves the engine over HTTP and gRPC, and replicates its log</description>
   <properties>
     <lynse.test.jvm>${lynse.jvm} --add-modules jdk.incubator.vector</lynse.test.jvm>
     <lynse.it.jvm>-XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.it.jvm>
