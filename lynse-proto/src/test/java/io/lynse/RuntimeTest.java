@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RuntimeTest {
 
-    /** Maven itself may run on an older JDK: the toolchain must have switched. */
+    /** Maven itself may run on an older JDK, so this verifies that the toolchain selected the right one. */
     @Test
     void testsRunOnJava25() {
         assertThat(Runtime.version().feature()).isEqualTo(25);

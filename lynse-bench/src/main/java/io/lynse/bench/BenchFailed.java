@@ -2,7 +2,7 @@ package io.lynse.bench;
 
 import org.jspecify.annotations.Nullable;
 
-/** A benchmark that cannot go on; its message is all that the user needs. */
+/** Thrown when a benchmark cannot continue. Only the message is shown to the user. */
 final class BenchFailed extends RuntimeException {
 
     BenchFailed(String message) {

@@ -8,8 +8,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine;
 
-/** {@code lynse bench}: what needs a node's own code in its process. */
-@Command(name = "lynse bench", description = "Measures this machine.", subcommands = {EngineBench.class, HelpCommand.class})
+/** The {@code lynse bench} command, for benchmarks that run a node's code in-process. */
+@Command(name = "lynse bench", description = "Runs benchmarks on this machine.", subcommands = {EngineBench.class, HelpCommand.class})
 public final class BenchMain implements Runnable {
 
     @Spec
@@ -19,9 +19,9 @@ public final class BenchMain implements Runnable {
         System.exit(run(arguments));
     }
 
-    /** @return the exit code: 0 done, 1 failed, 2 wrong use */
+    /** Runs the command and returns the exit code: 0 on success, 1 on failure, 2 on a usage error. */
     public static int run(String... arguments) {
-        // Standard output is for figures; the log would go there.
+        // Keep log output away from standard output, which is for the results.
         if (System.getProperty("logback.configurationFile") == null) {
             // A URL, because in the Docker image Logback's class loader does not see this jar.
             System.setProperty("logback.configurationFile", String.valueOf(BenchMain.class.getResource("/logback-bench.xml")));
@@ -31,8 +31,8 @@ public final class BenchMain implements Runnable {
 
     @Override
     public void run() {
-        if (spec == null) throw new IllegalStateException("picocli sets the specification before it runs");
-        throw new ParameterException(spec.commandLine(), "what should be measured?");
+        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: name the benchmark to run");
     }
 
     private static int explain(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {

@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** An engine in a scratch folder with one collection, written to as by one client that keeps a few requests under way. */
+/** An engine with one collection in a scratch directory. Writes are sent as by a single client with a few requests in flight. */
 final class BenchNode implements AutoCloseable {
 
-    /** Always the first collection of an empty engine, so that entries can be made before it is there. */
+    /** The id of the first collection of an empty engine. It is fixed, so that entries can be encoded in advance. */
     static final CollectionId COLLECTION = new CollectionId(1);
 
     static final String EXACT = "FLAT-IP";
@@ -44,7 +44,11 @@ final class BenchNode implements AutoCloseable {
         engine = Engine.open(settings(directory));
     }
 
-    /** @param directory whatever is there is deleted */
+    /**
+     * Creates an engine with an empty collection.
+     *
+     * @param directory the data directory, whose existing content is deleted
+     */
     static BenchNode empty(Path directory, int dimension, ElementType elements) {
         delete(directory);
         var node = new BenchNode(directory);
@@ -52,7 +56,7 @@ final class BenchNode implements AutoCloseable {
         return node;
     }
 
-    /** Makes the collection of an empty engine. */
+    /** Creates the collection in an empty engine. */
     private void create(int dimension, ElementType elements) {
         apply(EncodedEntry.of(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(DATABASE).build()));
         apply(EncodedEntry.of(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder()
@@ -61,8 +65,9 @@ final class BenchNode implements AutoCloseable {
     }
 
     /**
-     * Opens and closes an engine as a node does at its start, with the warm-up in spare time. Blocks until that is over, or for two minutes: it may wait for a quiet moment.
-     * @return seconds
+     * Opens an engine with the startup warm-up enabled, and closes it when the warm-up ends. Waits at most two minutes, because the warm-up may wait for an idle CPU.
+     *
+     * @return the elapsed seconds
      */
     static double warmUp(Path directory) throws InterruptedException {
         long began = System.nanoTime();
@@ -85,7 +90,11 @@ final class BenchNode implements AutoCloseable {
         return directory;
     }
 
-    /** Waits until the entry is applied. @throws BenchFailed if it was refused */
+    /**
+     * Submits an entry and waits until it is applied.
+     *
+     * @throws BenchFailed if the entry is rejected
+     */
     void apply(EncodedEntry entry) {
         check(send(entry).join());
     }
@@ -104,7 +113,7 @@ final class BenchNode implements AutoCloseable {
         for (CompletableFuture<Applied> sent : waiting) check(sent.join());
     }
 
-    /** @return milliseconds that it takes to open the directory again after a clean close */
+    /** Closes the engine cleanly and returns the milliseconds it takes to reopen it. */
     double reopen() {
         engine.close();
         long began = System.nanoTime();
@@ -126,10 +135,7 @@ final class BenchNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Copies what would count if the process were killed before its first checkpoint: all but the folders of collections, where nothing
-     * is committed yet and a fold may be under way.
-     */
+    /** Copies the state that a kill before the first checkpoint would leave. It omits the collection directories, where nothing is committed yet and a flush may be running. */
     void copyUncommitted(Path target) {
         delete(target);
         Path collections = directory.resolve("collections");
@@ -141,7 +147,7 @@ final class BenchNode implements AutoCloseable {
     }
 
     private static EngineSettings settings(Path directory) {
-        return EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)); // checkpoints come when they are measured
+        return EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)); // checkpoints run only when they are measured
     }
 
     private CompletableFuture<Applied> send(EncodedEntry entry) {
@@ -149,6 +155,6 @@ final class BenchNode implements AutoCloseable {
     }
 
     private static void check(Applied applied) {
-        if (applied.result() instanceof Applied.Refused(var error)) throw new BenchFailed("the engine refused an entry: " + error);
+        if (applied.result() instanceof Applied.Refused(var error)) throw new BenchFailed("the engine rejected an entry: " + error);
     }
 }

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The write requests of the benchmark as entries of the log, made before the clock runs. */
+/** Encodes the benchmark's write requests as log entries, before timing starts. */
 final class BenchRequests {
 
-    /** Rows of one request. */
+    /** The number of rows per request. */
     static final int BATCH = 1_000;
 
     private final Embeddings data;
@@ -30,17 +30,21 @@ final class BenchRequests {
         this.data = data;
     }
 
-    /** Every row once, in float32, with its fields. @param firstId the rows' numbers count from there */
+    /**
+     * Returns entries that add every row once, in float32 and with its fields.
+     *
+     * @param firstId the id of the first row
+     */
     List<EncodedEntry> add(long firstId) {
         return batches(WriteKind.ADD, firstId, 0);
     }
 
-    /** Rows that were added from id 0 on, each with its neighbour's vector. */
+    /** Returns entries that upsert the rows added from id 0, each with the next row's vector. */
     List<EncodedEntry> upsertAll() {
         return batches(WriteKind.UPSERT, 0, 1);
     }
 
-    /** One new row per request, with ids above those of all rows. */
+    /** Returns entries that add one new row each, with ids above those of the data set. */
     List<EncodedEntry> single(int count) {
         var entries = new ArrayList<EncodedEntry>();
         for (int i = 0; i < count; i++) {
@@ -50,7 +54,7 @@ final class BenchRequests {
         return entries;
     }
 
-    /** Tombstones for every row. */
+    /** Returns entries that delete every row. */
     List<EncodedEntry> deleteAll() {
         var entries = new ArrayList<EncodedEntry>();
         for (int from = 0; from < data.rows().count(); from += BATCH) {

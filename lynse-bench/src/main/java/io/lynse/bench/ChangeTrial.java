@@ -3,12 +3,12 @@ package io.lynse.bench;
 import io.lynse.shard.entry.EncodedEntry;
 import java.util.List;
 
-/** Single writes, upserts of stored rows and deletes, on an engine that holds all rows. */
+/** Measures single writes, upserts of stored rows and deletes on a fully loaded engine. */
 final class ChangeTrial {
 
     private static final int WARM_UP = 200;
     private static final int SINGLE = 500;
-    private static final int UPSERT_WARM_UPS = 3; // deletes in Lucene and the merges after them are code that nothing has run yet
+    private static final int UPSERT_WARM_UPS = 3; // Lucene deletes and the merges that follow them are not compiled yet
 
     private final BenchNode node;
     private final BenchRequests requests;
@@ -44,7 +44,7 @@ final class ChangeTrial {
 
     private record Rates(double perSecond, double perCpuSecond) {}
 
-    /** Until the last acknowledgement, and the CPU until all is folded, forced and merged. */
+    /** Measures the wall time until the last acknowledgement, and the CPU time until all flushes, fsyncs and merges are complete. */
     private Rates apply(List<EncodedEntry> entries) {
         StageCpu before = cpu.read();
         long began = System.nanoTime();

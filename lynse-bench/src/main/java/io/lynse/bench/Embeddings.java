@@ -22,13 +22,13 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A folder of embeddings, in memory. Row i has id i.
+ * A data set of embeddings, loaded into memory from a directory. Row i has id i.
  *
  * <pre>
  *   base.f16               rows x dim half floats, little-endian
- *   base.meta.jsonl.gz     one JSON object per row: its fields
+ *   base.meta.jsonl.gz     one JSON object per row, with its fields
  *   queries.f16            queries x dim half floats
- *   queries.meta.jsonl.gz  one line per query; their number gives the dimension
+ *   queries.meta.jsonl.gz  one line per query; the line count determines the dimension
  *   queries.gt100.i32      queries x 100 int32, little-endian: exact nearest rows by inner product, best first
  * </pre>
  */
@@ -50,7 +50,11 @@ final class Embeddings {
         this.truth = truth;
     }
 
-    /** @throws BenchFailed if a file is missing or the sizes do not fit together */
+    /**
+     * Loads a data set.
+     *
+     * @throws BenchFailed if a file is missing or the file sizes are inconsistent
+     */
     static Embeddings read(Path folder) {
         try {
             ByteBuffer queries = bytes(folder.resolve("queries.f16"));
@@ -60,7 +64,7 @@ final class Embeddings {
             ByteBuffer base = bytes(folder.resolve("base.f16"));
             List<Fields> fields = lines(folder.resolve("base.meta.jsonl.gz")).stream().map(line -> Fields.of(JSON.readValue(line, OBJECT))).toList();
             IntBuffer truth = bytes(folder.resolve("queries.gt100.i32")).asIntBuffer();
-            if (truth.remaining() != queryCount * TRUTH_DEPTH) throw new BenchFailed(folder + ": queries.gt100.i32 does not fit " + queryCount + " queries");
+            if (truth.remaining() != queryCount * TRUTH_DEPTH) throw new BenchFailed(folder + ": the size of queries.gt100.i32 does not match " + queryCount + " queries");
             return new Embeddings(
                     new Vectors(fields.size(), dimension, ElementType.FLOAT16, base),
                     new Vectors(queryCount, dimension, ElementType.FLOAT16, queries), fields, truth);
@@ -85,7 +89,7 @@ final class Embeddings {
         return fields.get(row);
     }
 
-    /** Share of the exact {@code found.length} nearest rows of a query that were found. */
+    /** Returns the fraction of a query's exact {@code found.length} nearest rows that are in {@code found}. */
     double recall(int query, long[] found) {
         int hits = 0;
         for (int i = 0; i < found.length; i++) {

@@ -14,12 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Measures one engine in this process, on real rows, in a scratch folder. */
+/** Benchmarks an in-process engine on real embeddings in a scratch directory. */
 @Command(
         name = "engine",
         description = {
-            "Measures storage and search of one node without HTTP and gRPC: ingest with its CPU time by stage, exact search beside a plain memory "
-                    + "read and Lucene's own, HNSW, single writes, upserts, deletes, reopening, memory and disk. The last line of the output is "
+            "Measures storage and search of one node without HTTP and gRPC: ingest with CPU time by stage, exact search compared with a plain memory "
+                    + "read and with Lucene's exact search, HNSW, single writes, upserts, deletes, reopening, memory and disk. The last line of the output is "
                     + "one JSON object; docs/benchmarks.md explains its keys."
         },
         sortOptions = false)
@@ -28,33 +28,33 @@ final class EngineBench implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "folder with base.f16, base.meta.jsonl.gz, queries.f16, queries.meta.jsonl.gz and "
+    @Option(names = "--data", paramLabel = "DIR", description = "directory with base.f16, base.meta.jsonl.gz, queries.f16, queries.meta.jsonl.gz and "
             + "queries.gt100.i32; default: samples/debian-packages")
     private @Nullable Path data;
 
-    @Option(names = "--json", description = "print the JSON object alone")
+    @Option(names = "--json", description = "print only the JSON object")
     private boolean json;
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "times that everything is measured, default ${DEFAULT-VALUE}")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "number of measurement rounds, default ${DEFAULT-VALUE}")
     private int rounds;
 
     @Option(names = "--float16", description = "store two bytes per component instead of four")
     private boolean float16;
 
-    @Option(names = "--warm-up", description = "begin with the warm-up that a node does in spare time after its start: the first round is not quite cold then")
+    @Option(names = "--warm-up", description = "first run the warm-up that a node runs after startup, so that the first round is not fully cold")
     private boolean warmUp;
 
-    @Option(names = "--scratch", paramLabel = "DIR", description = "folder for the files, on the disk to be measured; what is made there is "
-            + "deleted in the end; default: the system's folder for temporary files")
+    @Option(names = "--scratch", paramLabel = "DIR", description = "directory for temporary files, on the disk to be measured; the files are "
+            + "deleted at the end; default: the system's temporary directory")
     private @Nullable Path scratch;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this text")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (spec == null) throw new IllegalStateException("picocli sets the specification before it runs");
+        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
         if (rounds < 1) throw new ParameterException(spec.commandLine(), "--rounds must be at least 1");
         PrintWriter progress = spec.commandLine().getErr();
         if (scratch != null) Files.createDirectories(scratch);
@@ -90,7 +90,7 @@ final class EngineBench implements Callable<Integer> {
         try (BenchNode node = BenchNode.empty(folder.resolve("engine"), embeddings.dimension(), elements)) {
             node.applyAll(requests.add(0));
             reopen(node, folder.resolve("crashed"), progress, figures);
-            tell(progress, "Lucene's own exact search: writing its index");
+            tell(progress, "writing the index for Lucene's exact search");
             try (StockFlat stock = StockFlat.write(folder.resolve("stock"), embeddings.rows());
                     var load = new QueryLoad(node.engine(), embeddings)) {
                 tell(progress, "exact search, " + rounds + " rounds");
@@ -99,7 +99,7 @@ final class EngineBench implements Callable<Integer> {
                 var filters = new FilterTrial(node.engine(), embeddings, load);
                 filters.exactly(rounds, figures);
                 Space.measure(node, rows, figures);
-                tell(progress, "building an HNSW graph, searching through it");
+                tell(progress, "building and searching an HNSW graph");
                 new HnswTrial(node, load, filters, cpu).run(rounds, figures);
             }
             tell(progress, "single writes, upserts, deletes");
@@ -109,14 +109,14 @@ final class EngineBench implements Callable<Integer> {
     }
 
     private static void warmUp(Path directory, ThreadCpu cpu, PrintWriter progress, Figures figures) throws InterruptedException {
-        tell(progress, "warming up, when the machine has spare time");
+        tell(progress, "warming up when the CPU is idle");
         StageCpu before = cpu.read();
         figures.put(BenchFigure.WARM_UP_S, BenchNode.warmUp(directory));
         figures.put(BenchFigure.WARM_UP_CPU_S, cpu.read().since(before).productNanos() / 1e9);
     }
 
     private void reopen(BenchNode node, Path crashed, PrintWriter progress, Figures figures) {
-        tell(progress, "opening again");
+        tell(progress, "reopening");
         node.copyUncommitted(crashed);
         node.engine().checkpoint();
         var open = new Samples();
@@ -131,7 +131,7 @@ final class EngineBench implements Callable<Integer> {
 
     private static Path sample() {
         String home = System.getProperty("lynse.home");
-        if (home == null) throw new BenchFailed("name the data with --data, or start the benchmark by bin/lynse bench engine");
+        if (home == null) throw new BenchFailed("specify the data set with --data, or start the benchmark with bin/lynse bench engine");
         return Path.of(home, "samples/debian-packages");
     }
 

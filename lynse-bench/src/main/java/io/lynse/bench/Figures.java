@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What was measured so far. What was not is absent from the table and null in the JSON object, which always has every key. */
+/** The values measured so far. A metric that was not measured is omitted from the table and is null in the JSON object, which always has every key. */
 final class Figures {
 
     private final Map<BenchFigure, Double> values = new EnumMap<>(BenchFigure.class);
@@ -25,7 +25,7 @@ final class Figures {
         return value;
     }
 
-    /** One JSON object on one line. */
+    /** Returns the results as one JSON object on one line. */
     String toJson() {
         var json = new LinkedHashMap<String, @Nullable Object>();
         json.put("benchmark", "engine");
@@ -46,7 +46,7 @@ final class Figures {
                 out.printf(Locale.ROOT, "%,14." + figure.decimals() + "f  %s%n", value, figure.meaning());
                 any = true;
             }
-            if (!any) out.println("               not built yet");
+            if (!any) out.println("               not measured");
         }
         out.println();
     }

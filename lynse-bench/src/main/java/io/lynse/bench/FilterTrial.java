@@ -9,13 +9,10 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
-/**
- * Searches with a filter that half of the rows fulfil, a tenth and a hundredth of them: those where the last whole number among their fields is
- * smallest. Of packages that is their size, so that they lie anywhere. Without such a field nothing is measured.
- */
+/** Measures searches with filters that select a half, a tenth and a hundredth of the rows. The filters select the smallest values of the last integer field. In the package data set that field is the size, so the selected rows are scattered. Nothing is measured if there is no integer field. */
 final class FilterTrial {
 
-    private static final double INFINITE = -1e30; // below every inner product: a search within a threshold is exact
+    private static final double INFINITE = -1e30; // below every inner product; a search with a threshold is exact
 
     private final Engine engine;
     private final QueryLoad load;
@@ -33,7 +30,7 @@ final class FilterTrial {
         if (sorted.length == 0) return;
         var rowsPerSecond = new Samples();
         for (int round = 0; round <= rounds; round++) {
-            int other = round; // a filter that nobody has asked for: nothing is remembered of it
+            int other = round; // a new filter in each round, so that it is not cached
             double seconds = QueryLoad.seconds(() -> engine.read(BenchNode.COLLECTION, new RowSelection.Where(condition(-1L - other)), false, false));
             if (round > 0) rowsPerSecond.add(sorted.length / seconds);
         }

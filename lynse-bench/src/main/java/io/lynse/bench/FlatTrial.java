@@ -5,16 +5,13 @@ import io.lynse.bench.baseline.StockFlat;
 import io.lynse.engine.Engine;
 import java.io.IOException;
 
-/**
- * Exact search beside what it is measured against. Everything takes its turn in every round, so that a neighbour's load hits all
- * alike, and the ratios are those of one round; the figures are medians over the rounds.
- */
+/** Measures exact search against its baselines. Every round runs all measurements, so that other load on the machine affects them equally. Ratios are computed within a round, and the reported values are medians over the rounds. */
 final class FlatTrial {
 
     private static final int STOCK_QUERIES = 60;
     private static final int PASSES = 60;
     private static final int COLD = 20;
-    private static final long LARGE_BYTES = 256L << 20; // beyond every cache
+    private static final long LARGE_BYTES = 256L << 20; // larger than any CPU cache
 
     private final Engine engine;
     private final QueryLoad load;
@@ -45,7 +42,7 @@ final class FlatTrial {
         figures.put(BenchFigure.FLAT_COPY_READY_S, awaitCopies());
         long bytes = engine.scanCost(BenchNode.COLLECTION).bytes();
         try (var large = new MemoryRead(LARGE_BYTES); var same = new MemoryRead(bytes)) {
-            for (int round = -1; round < rounds; round++) round(large, same, bytes, round >= 0); // the first one warms up
+            for (int round = -1; round < rounds; round++) round(large, same, bytes, round >= 0); // the first round is a warm-up
         }
         figures.put(BenchFigure.MEMORY_READ_GB_S, memory.median());
         figures.put(BenchFigure.MEMORY_READ_ALL_GB_S, memoryAll.median());
@@ -66,7 +63,7 @@ final class FlatTrial {
         figures.put(BenchFigure.FLAT_SPEEDUP, speedup.median());
     }
 
-    /** Seconds until the one-byte copies are made, which the first search asks for. */
+    /** Returns the seconds until the quantized vectors are ready. The first search triggers their creation. */
     private double awaitCopies() throws InterruptedException {
         long began = System.nanoTime();
         while (engine.scanCost(BenchNode.COLLECTION).waiting() > 0) Thread.sleep(5);
@@ -78,7 +75,7 @@ final class FlatTrial {
         var scan = new Samples();
         for (int i = 0; i < COLD; i++) {
             int number = i;
-            // A plain read of much memory leaves the caches without anything that the search after it reads.
+            // The large plain read evicts everything that the following search reads from the CPU caches.
             plain.add(large.bytes() / 1e9 / QueryLoad.seconds(large::pass));
             scan.add(bytes / 1e9 / QueryLoad.seconds(() -> load.one(number)));
         }
@@ -113,7 +110,7 @@ final class FlatTrial {
 
     private void stockSearch(int i) {
         try {
-            if (stock.search(load.query(i), QueryLoad.K).length == 0) throw new BenchFailed("a search found nothing");
+            if (stock.search(load.query(i), QueryLoad.K).length == 0) throw new BenchFailed("a search returned no hits");
         } catch (IOException failure) {
             throw new BenchFailed("Lucene's search failed: " + failure.getMessage(), failure);
         }

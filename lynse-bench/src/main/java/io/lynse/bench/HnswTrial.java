@@ -5,7 +5,7 @@ import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;
 
-/** Builds a graph with default settings over all rows and searches through it. */
+/** Builds an HNSW graph with default settings over all rows, and measures searches on it. */
 final class HnswTrial {
 
     private static final String MODE = "HNSW-IP";
@@ -27,7 +27,7 @@ final class HnswTrial {
         long began = System.nanoTime();
         index(MODE);
         IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
-        if (state.phase() != IndexState.Phase.READY) throw new BenchFailed("no graph was built: " + state.text());
+        if (state.phase() != IndexState.Phase.READY) throw new BenchFailed("the graph build failed: " + state.text());
         figures.put(BenchFigure.HNSW_BUILD_S, (System.nanoTime() - began) / 1e9);
         cpu.awaitMerges();
         figures.put(BenchFigure.HNSW_BUILD_CPU_S, cpu.read().since(before).productNanos() / 1e9);
@@ -38,7 +38,7 @@ final class HnswTrial {
             var times = new Samples();
             double rate = load.oneByOne(times);
             double all = load.together();
-            if (round < 0) continue; // warms up
+            if (round < 0) continue; // warm-up round
             millis.addAll(times);
             qps.add(rate);
             together.add(all);

@@ -12,16 +12,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Loads all rows, and then all rows again under new ids, round after round, into a collection that so grows and merges. CPU is
- * that of the whole process until every row is folded, forced and merged, without the benchmark's own sampling; the requests are
- * made before the clock runs. The first round has a cold JVM; a few more let the compiler finish, and only those after them
- * count. Merges come now and then, so CPU figures are means over these rounds, not medians.
+ * Loads all rows repeatedly under new ids, so that the collection grows and merges. CPU time covers the whole process until every row is flushed, fsynced and merged, excluding the benchmark's own sampling. Requests are encoded before timing starts.
+ *
+ * <p>The first round runs on a cold JVM. A few more rounds let the JIT compiler finish, and only the later rounds are reported as warm. Merges are sporadic, so CPU values are means over those rounds, not medians.
  */
 final class IngestTrial {
 
     private record Round(double wallSeconds, Map<BenchFigure, Double> microsPerRow) {}
 
-    private static final int WARM_UPS = 5; // the compiler needs about 300,000 rows
+    private static final int WARM_UPS = 5; // the JIT compiler needs about 300,000 rows
 
     private final BenchRequests requests;
     private final int rows;
@@ -34,7 +33,11 @@ final class IngestTrial {
         this.cpu = cpu;
     }
 
-    /** @param count how many rounds count */
+    /**
+     * Runs the warm-up rounds and then the measured rounds.
+     *
+     * @param count the number of measured rounds
+     */
     void run(Path directory, int dimension, ElementType elements, int count, Consumer<String> progress) {
         for (int part = 0; part < 2; part++) {
             try (BenchNode node = BenchNode.empty(directory, dimension, elements)) {

@@ -19,10 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/**
- * Append and sync, as writers do it: each waits until its entry is durable before it sends the next. Prints rows per second and
- * the time of one append and sync. Run as a program: {@code LogBench DIRECTORY [SECONDS]}.
- */
+/** Benchmarks append and sync. Each writer waits until its entry is durable before it sends the next. Prints rows per second and the latency of one append and sync. Usage: {@code LogBench DIRECTORY [SECONDS]}. */
 final class LogBench {
 
     private static final int ROW_BYTES = 600;
@@ -32,7 +29,7 @@ final class LogBench {
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[0]);
         Duration time = Duration.ofSeconds(args.length > 1 ? Long.parseLong(args[1]) : 3);
-        for (int rows : new int[] {1, 100, 1, 100}) { // the second round is warm
+        for (int rows : new int[] {1, 100, 1, 100}) { // Each size runs twice, and the second run is warmed up.
             for (int writers : new int[] {1, 8}) run(directory, rows, writers, time);
         }
     }
@@ -67,7 +64,7 @@ final class LogBench {
         for (long now = System.nanoTime(); now < end && count < times.length; count++) {
             Lsn lsn = log.append(new Epoch(1), 1, 1, ByteBuffer.wrap(payload));
             Lsn durable = log.sync(lsn).join();
-            if (count % 1_000 == 999) log.retention().trimTo(durable, RetentionLimits.DEFAULT); // as checkpoints do
+            if (count % 1_000 == 999) log.retention().trimTo(durable, RetentionLimits.DEFAULT); // Trim as checkpoints do.
             long then = System.nanoTime();
             times[count] = then - now;
             now = then;

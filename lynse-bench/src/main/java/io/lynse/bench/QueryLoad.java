@@ -11,16 +11,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/** The data's queries, put to an engine in the ways that clients have. */
+/** Runs the data set's queries against an engine sequentially, concurrently and in batches. */
 final class QueryLoad implements AutoCloseable {
 
     static final int K = 10;
     static final int BATCH = 32;
 
-    /** Queries of one go. */
+    /** The number of queries in one run. */
     static final int QUERIES = 300;
 
-    /** With the beam that a client sends when nobody says anything. */
+    /** Uses the beam width that a client sends by default. */
     static final Query.Options OPTIONS = new Query.Options(K, false, 10);
 
     private final Engine engine;
@@ -42,10 +42,14 @@ final class QueryLoad implements AutoCloseable {
     }
 
     private void one(int i, Query.Options options) {
-        if (engine.search(BenchNode.COLLECTION, new Query(query(i), options)).size() == 0) throw new BenchFailed("a search found nothing");
+        if (engine.search(BenchNode.COLLECTION, new Query(query(i), options)).size() == 0) throw new BenchFailed("a search returned no hits");
     }
 
-    /** One after the other. @param millis where the time of each goes @return queries per second */
+    /**
+     * Runs the queries sequentially and returns the queries per second.
+     *
+     * @param millis receives the latency of each query
+     */
     double oneByOne(Samples millis) {
         return oneByOne(millis, OPTIONS);
     }
@@ -59,7 +63,7 @@ final class QueryLoad implements AutoCloseable {
         });
     }
 
-    /** As many clients as cores, each one after the other. @return queries per second */
+    /** Runs one sequential client per core and returns the total queries per second. */
     double together() {
         return clientCount * QUERIES / seconds(() -> {
             List<? extends Future<?>> running = IntStream.range(0, clientCount)
@@ -68,13 +72,13 @@ final class QueryLoad implements AutoCloseable {
         });
     }
 
-    /** @return queries per second */
+    /** Runs the queries in batches and returns the queries per second. */
     double batches() {
         int count = Math.max(1, QUERIES / BATCH);
         return count * BATCH / seconds(() -> IntStream.range(0, count).forEach(this::batch));
     }
 
-    /** Over all queries, 0 to 1. */
+    /** Returns the mean recall over all queries, from 0 to 1. */
     double recall() {
         int count = data.queries().count();
         double sum = 0;
@@ -102,7 +106,7 @@ final class QueryLoad implements AutoCloseable {
         var batch = new float[BATCH][];
         for (int i = 0; i < BATCH; i++) batch[i] = query(number * BATCH + i);
         List<Hits> hits = engine.batchSearch(BenchNode.COLLECTION, Vectors.of(batch), OPTIONS);
-        if (hits.size() != BATCH) throw new BenchFailed("a batch has " + hits.size() + " answers");
+        if (hits.size() != BATCH) throw new BenchFailed("a batch returned " + hits.size() + " results");
     }
 
     private static void await(Future<?> client) {

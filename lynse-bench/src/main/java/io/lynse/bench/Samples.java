@@ -2,7 +2,7 @@ package io.lynse.bench;
 
 import java.util.Arrays;
 
-/** Measured values of one kind. */
+/** A series of measurements of one quantity. */
 final class Samples {
 
     private double[] values = new double[64];
@@ -22,8 +22,9 @@ final class Samples {
     }
 
     /**
-     * The smallest value that so many of the values do not exceed.
-     * @param percent 0 to 100
+     * Returns a percentile by the nearest-rank method.
+     *
+     * @param percent from 0 to 100
      */
     double percentile(int percent) {
         if (size == 0) throw new IllegalStateException("nothing was measured");

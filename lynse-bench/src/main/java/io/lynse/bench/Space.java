@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Memory and disk in use. */
+/** Measures memory and disk usage. */
 final class Space {
 
     private static final double MB = 1e6;
@@ -31,7 +31,7 @@ final class Space {
             lines.filter(line -> line.startsWith("VmRSS:")).findFirst()
                     .ifPresent(line -> figures.put(BenchFigure.RSS_MB, Long.parseLong(line.replaceAll("\\D", "")) * 1024 / MB));
         } catch (IOException notLinux) {
-            // Then it stays unknown.
+            // The resident set size is not reported on this platform.
         }
     }
 

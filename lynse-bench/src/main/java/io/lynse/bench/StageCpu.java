@@ -3,16 +3,16 @@ package io.lynse.bench;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** CPU nanoseconds by what they went into. */
+/** CPU time in nanoseconds, by processing stage. */
 record StageCpu(Map<Stage, Long> nanos, long processNanos) {
 
-    /** A stage is the work of the threads that have its name. */
+    /** A processing stage, identified by the name prefixes of its threads. */
     enum Stage {
         LOG("lynse-log"),
         APPLY("lynse-apply"),
         FOLD("lynse-fold"),
         MERGE("Lucene Merge"),
-        /** Shows what a merge has made. */
+        /** Publishes the result of a merge. */
         MERGED("lynse-index"),
         COMPILER("C1 Compiler", "C2 Compiler"),
         COLLECTOR("G1 ", "GC Thread", "VM Thread"),
@@ -40,19 +40,19 @@ record StageCpu(Map<Stage, Long> nanos, long processNanos) {
         return nanos.getOrDefault(stage, 0L);
     }
 
-    /** What was spent since an earlier reading. */
+    /** Returns the CPU time spent since an earlier reading. */
     StageCpu since(StageCpu before) {
         var spent = new EnumMap<Stage, Long>(Stage.class);
         for (Stage stage : Stage.values()) spent.put(stage, of(stage) - before.of(stage));
         return new StageCpu(spent, processNanos - before.processNanos);
     }
 
-    /** Of the process without the benchmark's own bookkeeping. */
+    /** Returns the CPU time of the process, excluding the benchmark's own sampling. */
     long productNanos() {
         return processNanos - of(Stage.BENCHMARK);
     }
 
-    /** What no stage accounts for. */
+    /** Returns the CPU time that belongs to no stage. */
     long otherNanos() {
         return processNanos - nanos.values().stream().mapToLong(Long::longValue).sum();
     }

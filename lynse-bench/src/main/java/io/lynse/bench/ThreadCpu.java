@@ -12,11 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * CPU time of this process by stage. The kernel tells it for every thread, those of the JVM included, to the nanosecond
- * ({@code /proc/self/task/N/schedstat}), but forgets a thread that ends, as those that merge do: so the threads are looked at
- * every few milliseconds and what was last seen of each is kept. Where the kernel tells nothing every stage is 0.
- */
+/** Tracks the CPU time of this process by stage. Linux reports it in nanoseconds for every thread, including the JVM's own ({@code /proc/self/task/N/schedstat}), but not for threads that have exited, such as merge threads. The threads are therefore sampled every few milliseconds, and the last sample of each is kept. Without {@code /proc}, every stage is 0. */
 final class ThreadCpu implements AutoCloseable {
 
     static final String SAMPLER = "lynse-sampler";
@@ -27,7 +23,7 @@ final class ThreadCpu implements AutoCloseable {
 
     private record Seen(@Nullable Stage stage, long nanos) {}
 
-    private final Map<String, Seen> threads = new HashMap<>(); // by number
+    private final Map<String, Seen> threads = new HashMap<>(); // by thread id
     private final Thread sampler = Thread.ofPlatform().daemon().name(SAMPLER).unstarted(this::run);
     private volatile boolean stopped;
 
@@ -37,7 +33,7 @@ final class ThreadCpu implements AutoCloseable {
         return cpu;
     }
 
-    /** Spent since the process began. */
+    /** Returns the CPU time spent since the process started. */
     synchronized StageCpu read() {
         look();
         var nanos = new EnumMap<Stage, Long>(Stage.class);
@@ -79,12 +75,12 @@ final class ThreadCpu implements AutoCloseable {
     private void look() {
         for (String number : names(TASKS)) {
             try {
-                // Every time, because a thread begins with the name of the one that made it.
+                // Read the name every time, because a new thread starts with its parent's name.
                 Stage stage = stage(Files.readString(TASKS.resolve(number + "/comm")));
                 String times = Files.readString(TASKS.resolve(number + "/schedstat"));
                 threads.put(number, new Seen(stage, Long.parseLong(times.substring(0, times.indexOf(' ')))));
             } catch (IOException ended) {
-                // Between the listing and the look; what was seen before is kept.
+                // The thread exited after the listing. Its previous sample is kept.
             }
         }
     }

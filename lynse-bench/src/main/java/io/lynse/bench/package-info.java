@@ -1,4 +1,4 @@
-/** {@code lynse bench engine}: what this node's engine costs on this machine, measured without HTTP and gRPC. */
+/** {@code lynse bench engine}: measures the engine on this machine, without HTTP and gRPC. */
 @NullMarked
 package io.lynse.bench;
 

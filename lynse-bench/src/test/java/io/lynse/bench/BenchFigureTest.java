@@ -48,9 +48,9 @@ class BenchFigureTest {
         var out = new ByteArrayOutputStream();
         figures.print(new PrintStream(out, true, StandardCharsets.UTF_8));
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .contains("123,457  rows per second, to the last acknowledgement")
+                .contains("123,457  rows per second, until the last acknowledgement")
                 .doesNotContain("rows per second when the JVM is cold")
-                .containsPattern("HNSW, k = 10\\R +not built yet");
+                .containsPattern("HNSW, k = 10\\R +not measured");
     }
 
     @Test

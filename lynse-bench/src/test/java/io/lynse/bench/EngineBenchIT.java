@@ -55,7 +55,7 @@ class EngineBenchIT {
         Path scratch = folder.resolve("scratch");
         List<String> said = run(0, "engine", "--data", folder.toString(), "--scratch", scratch.toString(), "--rounds", "1");
 
-        assertThat(said).anyMatch(line -> line.endsWith("rows per second, to the last acknowledgement"));
+        assertThat(said).anyMatch(line -> line.endsWith("rows per second, until the last acknowledgement"));
         JsonNode json = JsonMapper.shared().readTree(said.getLast());
         assertThat(json.get("rows").asInt()).isEqualTo(ROWS);
         assertThat(json.get("dimension").asInt()).isEqualTo(DIMENSION);
@@ -101,7 +101,7 @@ class EngineBenchIT {
     }
 
     private static List<String> run(int expected, String... arguments) throws IOException {
-        // Alone in its process the benchmark logs to standard error; here another test may have had a whole node log to standard output.
+        // In its own process the benchmark logs to standard error. Here, an earlier test may have configured logging to standard output.
         ((LoggerContext) LoggerFactory.getILoggerFactory()).reset();
         PrintStream before = System.out;
         try (var bytes = new ByteArrayOutputStream(); var out = new PrintStream(bytes, true, StandardCharsets.UTF_8)) {

@@ -23,11 +23,11 @@ class StageCpuTest {
         assertThat(spent.productNanos()).isEqualTo(40 - 2);
     }
 
-    // The kernel cuts names to 15 characters.
+    // Linux truncates thread names to 15 characters.
     @ParameterizedTest
     @CsvSource({
-        "lynse-log, LOG", "lynse-apply, APPLY", "lynse-fold-3, FOLD",
-        "Lucene Merge Th, MERGE", "lynse-index, MERGED", "C2 CompilerThre, COMPILER", "C1 CompilerThre, COMPILER",
+        "lynse-log, LOG", "lynse-apply, APPLY", "lynse-fold-3, FLUSH",
+        "Lucene Merge Th, MERGE", "lynse-index, MERGE_PUBLISH", "C2 CompilerThre, COMPILER", "C1 CompilerThre, COMPILER",
         "G1 Conc#0, COLLECTOR", "GC Thread#1, COLLECTOR"
     })
     void aStageIsTheWorkOfTheThreadsOfItsName(String thread, Stage stage) {

@@ -18,7 +18,7 @@ class ThreadCpuIT {
 
     @Test
     void keepsWhatAThreadUsedThatHasEnded() throws Exception {
-        assumeThat(Path.of("/proc/self/schedstat")).as("what the kernel tells of threads").exists();
+        assumeThat(Path.of("/proc/self/schedstat")).as("per-thread CPU statistics").exists();
         try (var cpu = ThreadCpu.start()) {
             StageCpu before = cpu.read();
             var mayEnd = new CountDownLatch(1);
@@ -38,7 +38,7 @@ class ThreadCpuIT {
 
     @Test
     void waitsForMerges() throws Exception {
-        assumeThat(Path.of("/proc/self/schedstat")).as("what the kernel tells of threads").exists();
+        assumeThat(Path.of("/proc/self/schedstat")).as("per-thread CPU statistics").exists();
         try (var cpu = ThreadCpu.start()) {
             var mayEnd = new CountDownLatch(1);
             var begun = new CountDownLatch(1);
@@ -46,7 +46,7 @@ class ThreadCpuIT {
                 begun.countDown();
                 await(mayEnd);
             });
-            begun.await(); // the kernel knows its name from here on
+            begun.await(); // the thread name is now visible in /proc
             Thread waiting = Thread.ofPlatform().start(cpu::awaitMerges);
             Awaitility.await().atMost(TIMEOUT).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
             assertThat(merge.isAlive()).isTrue();

@@ -8,8 +8,8 @@ import picocli.CommandLine.Unmatched;
 @Command(
         name = "bench",
         description = {
-            "Measures this machine: lynse bench engine is one node's storage and search, without a network.",
-            "lynse bench engine --help shows its flags."
+            "Runs benchmarks on this machine. lynse bench engine measures storage and search on one node, without a network.",
+            "See lynse bench engine --help for its options."
         })
 final class BenchCommand implements Callable<Integer> {
 
@@ -18,6 +18,6 @@ final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new CommandFailed("start it as bin/lynse bench " + String.join(" ", arguments).strip() + ", which runs the benchmark jar");
+        throw new CommandFailed("run bin/lynse bench " + String.join(" ", arguments).strip() + ", which runs the benchmark jar");
     }
 }

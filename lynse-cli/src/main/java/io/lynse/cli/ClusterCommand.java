@@ -16,103 +16,103 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** What an operator does to a running cluster. Each verb but {@code adopt} is one call of {@code POST /cluster/<verb>} on a coordinator, and nothing more. */
-@Command(name = "cluster", description = "Changes a running cluster.")
+/** Operator commands for a running cluster. Each subcommand except {@code adopt} sends one {@code POST /cluster/<command>} request to a coordinator. */
+@Command(name = "cluster", description = "Administers a running cluster.")
 final class ClusterCommand implements Runnable {
 
-    /** A new owner is given the whole metadata before it counts. */
+    /** Allows time for a new metadata owner to receive all metadata before it can vote. */
     private static final Duration CALL_MAX = Duration.ofSeconds(60);
-    /** An index may be built meanwhile. */
+    /** Allows time for an index build. */
     private static final Duration ADOPTION_CALL_MAX = Duration.ofMinutes(10);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(names = "--url", scope = ScopeType.INHERIT, paramLabel = "URL", defaultValue = "http://127.0.0.1:7637", description = "a coordinator; default ${DEFAULT-VALUE}")
+    @Option(names = "--url", scope = ScopeType.INHERIT, paramLabel = "URL", defaultValue = "http://127.0.0.1:7637", description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
     private URI url = URI.create("http://127.0.0.1:7637");
 
-    @Option(names = "--api-key", scope = ScopeType.INHERIT, paramLabel = "KEY", defaultValue = "${env:LYNSE_API_KEY}", description = "its key, if it has one (LYNSE_API_KEY)")
+    @Option(names = "--api-key", scope = ScopeType.INHERIT, paramLabel = "KEY", defaultValue = "${env:LYNSE_API_KEY}", description = "the coordinator's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
 
-    @Option(names = {"-h", "--help"}, scope = ScopeType.INHERIT, usageHelp = true, description = "show this text")
+    @Option(names = {"-h", "--help"}, scope = ScopeType.INHERIT, usageHelp = true, description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "no verb given");
+        throw new ParameterException(spec.commandLine(), "no subcommand given");
     }
 
-    @Command(name = "change-owners", description = "Makes those shard nodes the keepers of the cluster's metadata: one, or three and more.")
+    @Command(name = "change-owners", description = "Sets the shard nodes that store the cluster metadata. Specify one node, or at least three.")
     int changeOwners(@Parameters(paramLabel = "URI", arity = "1..*", description = "http://HOST:PORT of a shard node") List<String> owners) {
         return post("change-owners", Map.of("owners", owners));
     }
 
-    @Command(name = "add-group", description = "Adds a shard group of empty nodes; collections created from now on use it.")
+    @Command(name = "add-group", description = "Adds a shard group of empty nodes. Only new collections use it.")
     int addGroup(
-            @Parameters(index = "0", paramLabel = "NAME", description = "its name") String name,
-            @Parameters(index = "1", paramLabel = "PRIMARY", description = "http://HOST:PORT of its primary") String primary,
+            @Parameters(index = "0", paramLabel = "NAME", description = "the name of the new shard group") String name,
+            @Parameters(index = "1", paramLabel = "PRIMARY", description = "http://HOST:PORT of the primary") String primary,
             @Parameters(index = "2..*", arity = "0..*", paramLabel = "REPLICA", description = "http://HOST:PORT of a replica") @Nullable List<String> replicas) {
         return post("add-group", Map.of("name", name, "primary", primary, "replicas", replicas == null ? List.of() : replicas));
     }
 
-    @Command(name = "set-min-active-members", description = "Changes how many members of a shard group must be active for it to take writes, in all groups.")
-    int setMinActiveMembers(@Parameters(paramLabel = "N", description = "at least 1: a primary counts") int minActiveMembers) {
+    @Command(name = "set-min-active-members", description = "Sets how many members of a shard group must be in sync (active) for the group to accept writes. Applies to all groups.")
+    int setMinActiveMembers(@Parameters(paramLabel = "N", description = "at least 1; includes the primary") int minActiveMembers) {
         return post("set-min-active-members", Map.of("min_active_members", minActiveMembers));
     }
 
-    @Command(name = "switchover", description = "Makes another active member the primary of a shard group. No request fails.")
+    @Command(name = "switchover", description = "Makes an in-sync (active) replica the primary of its shard group, without failing requests.")
     int switchover(
-            @Parameters(paramLabel = "GROUP", description = "its name") String group,
-            @Option(names = "--to", paramLabel = "URI", description = "http://HOST:PORT of that member; default: the active replica with the longest log") @Nullable String to) {
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Option(names = "--to", paramLabel = "URI", description = "http://HOST:PORT of the new primary; default: the in-sync replica with the longest log") @Nullable String to) {
         return post("switchover", to == null ? Map.of("group", group) : Map.of("group", group, "to", to));
     }
 
-    @Command(name = "add-replica", description = "Adds a replica, a node that was never written to, to a shard group. It becomes active by itself.")
-    int addReplica(@Parameters(paramLabel = "GROUP", description = "its name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the node") String uri) {
+    @Command(name = "add-replica", description = "Adds an empty node to a shard group as a replica. The replica joins the in-sync set when it has caught up.")
+    int addReplica(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the node") String uri) {
         return post("add-replica", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "remove-replica", description = "Takes a replica out of a shard group.")
-    int removeReplica(@Parameters(paramLabel = "GROUP", description = "its name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
+    @Command(name = "remove-replica", description = "Removes a replica from a shard group.")
+    int removeReplica(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
         return post("remove-replica", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "mark-stale", description = "Has nobody wait for a replica, nor promote it, until its primary finds it level.")
-    int markStale(@Parameters(paramLabel = "GROUP", description = "its name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
+    @Command(name = "mark-stale", description = "Removes a replica from the in-sync set until it has caught up. Meanwhile writes do not wait for it, and it is not promoted automatically.")
+    int markStale(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
         return post("mark-stale", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "rebuild", description = "Has a replica throw its copy away and take its primary's files. It becomes active by itself.")
-    int rebuild(@Parameters(paramLabel = "GROUP", description = "its name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
+    @Command(name = "rebuild", description = "Replaces a replica's data with a snapshot of its primary. The replica then rejoins the in-sync set automatically.")
+    int rebuild(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
         return post("rebuild", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "move", description = "Tells the cluster that a member's node has another address now, with the same disk.")
+    @Command(name = "move", description = "Records a new address for a member that kept its data directory.")
     int move(
-            @Parameters(paramLabel = "GROUP", description = "its name") String group,
-            @Parameters(paramLabel = "OLD_URI", description = "http://HOST:PORT where the member was") String from,
-            @Parameters(paramLabel = "NEW_URI", description = "http://HOST:PORT where it answers now") String to) {
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "OLD_URI", description = "the member's old http://HOST:PORT") String from,
+            @Parameters(paramLabel = "NEW_URI", description = "the member's new http://HOST:PORT") String to) {
         return post("move", Map.of("group", group, "from", from, "to", to));
     }
 
-    @Command(name = "force-promote", description = "Makes a member the primary that may lack acknowledged writes. Without --accept-data-loss it only says what may be lost.")
+    @Command(name = "force-promote", description = "Promotes a member even if it may lack acknowledged writes. Without --accept-data-loss, only reports what could be lost.")
     int forcePromote(
-            @Parameters(paramLabel = "GROUP", description = "its name") String group,
-            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of that member") String to,
-            @Option(names = "--accept-data-loss", description = "do it") boolean accepted) {
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the member to promote") String to,
+            @Option(names = "--accept-data-loss", description = "perform the promotion, even if acknowledged writes are lost") boolean accepted) {
         return post("force-promote", Map.of("group", group, "to", to, "accept_data_loss", accepted));
     }
 
-    @Command(name = "adopt", description = "Copies the collections of a node that ran by itself into the cluster. Begun again it goes on where it ended.")
+    @Command(name = "adopt", description = "Copies the collections of a standalone node into the cluster. If it is interrupted, run it again to resume.")
     int adopt(
-            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the node; it is only read") URI node,
-            @Option(names = "--node-key", paramLabel = "KEY", description = "its API key, if it has one") @Nullable String nodeKey) {
+            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the source node, which is not modified") URI node,
+            @Option(names = "--node-key", paramLabel = "KEY", description = "the source node's API key, if required") @Nullable String nodeKey) {
         try (var from = new LynseClient(node, nodeKey, ADOPTION_CALL_MAX); var to = new LynseClient(url, apiKey, ADOPTION_CALL_MAX)) {
             PrintWriter out = spec.commandLine().getOut();
             new Adoption(from, to, one -> {
-                out.printf("%s/%s: %,d rows copied, %,d were there, %,d marked as deleted were left out%n",
+                out.printf("%s/%s: %,d rows copied, %,d already present, %,d deleted rows skipped%n",
                         one.collection().database(), one.collection().collection(), one.copied(), one.there(), one.deleted());
                 out.flush();
             }).run();

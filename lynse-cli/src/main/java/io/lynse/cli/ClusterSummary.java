@@ -4,12 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** {@code /cluster_info} in a few lines for a person. */
+/** Formats {@code /cluster_info} as a short text summary. */
 final class ClusterSummary {
 
     private ClusterSummary() {}
 
-    /** @param info the {@code params} of {@code /cluster_info} (wire contract 8.3); keys that are absent are shown as {@code ?} */
+    /**
+     * Returns the lines of the summary. Missing values are shown as {@code ?}.
+     *
+     * @param info the {@code params} of {@code /cluster_info}
+     */
     static List<String> lines(JsonNode info) {
         var lines = new ArrayList<String>();
         lines.add("metadata version " + text(info, "meta_epoch") + ", " + text(info, "bucket_count") + " buckets");
@@ -27,7 +31,7 @@ final class ClusterSummary {
         return lines;
     }
 
-    /** What the coordinator's prober says of a node. */
+    /** Returns the node's health state, as probed by the coordinator. */
     private static String health(JsonNode group, String uri) {
         for (JsonNode node : group.path("nodes")) {
             if (text(node, "uri").equals(uri)) return text(node, "state");

@@ -1,6 +1,6 @@
 package io.lynse.cli;
 
-/** What a command says when it cannot go on: one text for a person, exit code 1, no stack trace. */
+/** An expected command failure. The CLI prints the message without a stack trace and exits with code 1. */
 public final class CommandFailed extends RuntimeException {
 
     public CommandFailed(String message) {

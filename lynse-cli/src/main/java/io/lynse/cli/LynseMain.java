@@ -14,10 +14,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command line client. Exit codes: 0 done, 1 failed, 2 wrong use. */
+/** The command line client. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
 @Command(
         name = "lynse",
-        description = "A distributed vector database that speaks LynseDB's HTTP API.",
+        description = "A distributed vector database compatible with LynseDB's HTTP API.",
         subcommands = {ServeCommand.class, DemoCommand.class, StatusCommand.class, ClusterCommand.class, BenchCommand.class, HelpCommand.class},
         footer = {"", "LYNSE_JAVA_OPTS adds JVM options, for example LYNSE_JAVA_OPTS=-Xmx2g."})
 public final class LynseMain implements Runnable {
@@ -25,7 +25,7 @@ public final class LynseMain implements Runnable {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this text")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
@@ -45,11 +45,11 @@ public final class LynseMain implements Runnable {
 
     @Override
     public void run() {
-        if (spec == null) throw new IllegalStateException("picocli sets the specification before it runs");
+        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
         throw new ParameterException(spec.commandLine(), "no command given");
     }
 
-    // What a user can mend is one line; anything else is a bug of ours and keeps its stack trace.
+    // Errors that the user can fix are printed without a stack trace. Any other exception is a bug and keeps its stack trace.
     private static int explain(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
         switch (failure) {
             case CommandFailed told -> command.getErr().println("lynse: " + told.getMessage());

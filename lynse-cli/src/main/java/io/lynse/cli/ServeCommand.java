@@ -4,13 +4,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** Stands in the list of commands; {@code bin/lynse} starts the service's own jar instead of ever coming here. */
+/** A placeholder that lists {@code serve} in the help text. For this command, {@code bin/lynse} starts the service's jar directly. */
 @Command(
         name = "serve",
         aliases = "run",
         description = {
-            "Starts a shard node, or with --role coordinator a coordinator.",
-            "lynse serve --help and lynse serve --role coordinator --help show their flags."
+            "Starts a shard node, or a coordinator if --role coordinator is given.",
+            "See lynse serve --help and lynse serve --role coordinator --help for the options."
         })
 final class ServeCommand implements Callable<Integer> {
 
@@ -19,6 +19,6 @@ final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new CommandFailed("a node is started by bin/lynse serve " + String.join(" ", arguments).strip() + ", which becomes the service's own process");
+        throw new CommandFailed("run bin/lynse serve " + String.join(" ", arguments).strip() + " instead: the launcher starts the service from its own jar");
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints what a coordinator says of its cluster. */
+/** Prints the cluster status that a coordinator reports. */
 @Command(name = "status", description = "Shows the shard groups, their members and the collections of a cluster.")
 final class StatusCommand implements Callable<Integer> {
 
@@ -20,13 +20,13 @@ final class StatusCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--url", paramLabel = "URL", defaultValue = "http://127.0.0.1:7637", description = "the coordinator; default ${DEFAULT-VALUE}")
+    @Option(names = "--url", paramLabel = "URL", defaultValue = "http://127.0.0.1:7637", description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
     private URI url = URI.create("http://127.0.0.1:7637");
 
-    @Option(names = "--api-key", paramLabel = "KEY", defaultValue = "${env:LYNSE_API_KEY}", description = "its key, if it has one (LYNSE_API_KEY)")
+    @Option(names = "--api-key", paramLabel = "KEY", defaultValue = "${env:LYNSE_API_KEY}", description = "the coordinator's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this text")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
@@ -41,7 +41,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private PrintWriter out() {
-        if (spec == null) throw new IllegalStateException("picocli sets the specification before it calls");
+        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
         return spec.commandLine().getOut();
     }
 }

@@ -1,4 +1,4 @@
-/** The {@code lynse} command: its subcommands, each of which talks HTTP like any client. */
+/** The {@code lynse} command and its subcommands, which use the public HTTP API like any other client. */
 @NullMarked
 package io.lynse.cli;
 

@@ -82,7 +82,7 @@ class ClusterCommandIT {
                 .map(JsonMapper.shared()::readTree).toList());
     }
 
-    /** Rows are sent again only after an answer that says that they are not there; all else may be done twice. */
+    /** {@code /add} is retried only if the response shows that nothing was written. The other requests are idempotent, so they are also retried after a 504. */
     @Test
     void anAdoptionGoesOnWhereTheClusterStoodStillForAMoment() throws IOException {
         try (var node = new StubCoordinator()) {
@@ -112,15 +112,15 @@ class ClusterCommandIT {
 
     @Test
     void aRefusalIsOneLineAndExitCode1() {
-        coordinator.on("/cluster/change-owners", _ -> Answer.error(400, "{\"error\":\"two metadata owners are no use\"}"));
+        coordinator.on("/cluster/change-owners", _ -> Answer.error(400, "{\"error\":\"two metadata owners are not supported\"}"));
         assertThat(run("change-owners", "http://a:1", "http://b:1")).isEqualTo(1);
-        assertThat(err.toString()).contains("two metadata owners are no use").doesNotContain("\tat ");
+        assertThat(err.toString()).contains("two metadata owners are not supported").doesNotContain("\tat ");
     }
 
     @Test
     void withoutAVerbItIsWrongUse() {
         assertThat(run()).isEqualTo(2);
-        assertThat(err.toString()).contains("no verb given", "change-owners");
+        assertThat(err.toString()).contains("no subcommand given", "change-owners");
         assertThat(run("change-owners")).isEqualTo(2);
         assertThat(coordinator.asked()).isEmpty();
     }

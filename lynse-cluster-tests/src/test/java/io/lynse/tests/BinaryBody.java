@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Builds binary request bodies (wire contract 5.1, 5.4, 5.6) as a client does, with no code of the server's. */
+/** Builds binary request bodies as a client does, independently of the server's code. The formats are in docs/reference/http-api.md. */
 public final class BinaryBody {
 
     private static final int SCALAR_BYTES = 9;
@@ -25,7 +25,7 @@ public final class BinaryBody {
         return raw(littleEndian(Long.BYTES).putLong(id));
     }
 
-    /** The LDBF1 payload; null: no fields for that row. */
+    /** Appends the LDBF1 payload. A null element is a row without fields. */
     public BinaryBody fields(List<? extends @Nullable Map<String, ?>> rows) {
         out.writeBytes("LDBF1".getBytes(StandardCharsets.US_ASCII));
         count(rows.size());
@@ -72,7 +72,7 @@ public final class BinaryBody {
                     value(inner);
                 });
             }
-            default -> throw new IllegalArgumentException("no field value: " + value);
+            default -> throw new IllegalArgumentException("unsupported field value: " + value);
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class BinaryBodyTest {
 
-    /** The worked example of wire contract 5.6. */
+    /** Compares the encoding with a known LDBF1 byte sequence. */
     @Test
     void fieldsAreEncodedAsTheContractShows() {
         var row = new LinkedHashMap<String, Object>();

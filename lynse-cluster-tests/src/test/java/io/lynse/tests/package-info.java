@@ -1,4 +1,4 @@
-/** Tests of the whole: borders between modules, recorded exchanges, real processes. */
+/** Tests of the whole system: architecture rules, API compatibility, real processes and simulation. */
 @NullMarked
 package io.lynse.tests;
 

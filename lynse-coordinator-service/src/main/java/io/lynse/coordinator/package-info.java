@@ -1,4 +1,4 @@
-/** Routes, merges, heals: one cluster behind the HTTP API. */
+/** The coordinator, which presents a cluster as one HTTP API: it routes requests, merges results and runs failover. */
 @NullMarked
 package io.lynse.coordinator;
 

@@ -45,12 +45,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Storage and search of one node. Safe for use by many threads, virtual ones included; blocking calls are marked.
+ * The storage and search engine of one node. Thread-safe, including for virtual threads. Methods that block say so.
  *
- * <p>A read sees every write whose future had completed when the read began.
+ * <p>A read sees every write whose future completed before the read started.
  *
- * <p>The data directory: {@code node.id} and {@code lynse.lock}, {@code log/}, {@code catalog}, {@code collections/ID/} with
- * the Lucene files of each collection.
+ * <p>The data directory contains {@code node.id}, {@code lynse.lock}, {@code log/}, {@code catalog}, and the Lucene files of each collection in {@code collections/ID/}.
  */
 public final class Engine implements AutoCloseable {
 
@@ -67,9 +66,10 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Opens a data directory and brings it to the state of its last committed log entry: by the rule that it had, see {@link CommitRule}.
-     * @return in {@linkplain #quarantine quarantine} if the log or the catalog is damaged; a damaged collection is unavailable by itself
-     * @throws EngineOpenException if the directory is in use, not ours, not readable or writable, or written by a newer program
+     * Opens a data directory and recovers it to its last committed entry, according to its stored {@link CommitRule}.
+     *
+     * @return the engine. It is {@linkplain #quarantine quarantined} if the log or the catalog is corrupt. A corrupt collection only makes that collection unavailable.
+     * @throws EngineOpenException if the directory is in use, belongs to another program, is not readable and writable, or was written by a newer version
      */
     public static Engine open(EngineSettings settings) {
         return open(settings, FoldObserver.NONE);
@@ -84,7 +84,7 @@ public final class Engine implements AutoCloseable {
         return new Engine(settings, storage, FoldObserver.NONE, resources, false);
     }
 
-    /** @param observer holds folds up in a test */
+    /** @param observer lets a test pause flushes */
     static Engine open(EngineSettings settings, FoldObserver observer) {
         return open(settings, LogSettings.DEFAULT, observer);
     }
@@ -93,7 +93,7 @@ public final class Engine implements AutoCloseable {
         return open(settings, logSettings, observer, DiskSpace.of(settings.directory()));
     }
 
-    /** @param space a test fills the disk there */
+    /** @param space lets a test simulate a full disk */
     static Engine open(EngineSettings settings, LogSettings logSettings, FoldObserver observer, DiskSpace space) {
         var resources = new EngineResources(settings, observer);
         try {
@@ -104,7 +104,7 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** Why this node's copy serves nothing, and what to do, for people; null: it is sound. Then every other call fails with Unavailable. */
+    /** Returns why this node's data is quarantined and what the operator should do, or null if it is not. In quarantine, calls that need the data fail with Unavailable. */
     public @Nullable String quarantine() {
         return copy.quarantineReason();
     }
@@ -135,14 +135,15 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Appends an entry to the log, forces it to disk together with its neighbours, and applies it. Waits a while for room when the
-     * queue is full.
+     * Appends an entry to the log, fsyncs it in a group commit, and applies it. If the queue is full, blocks for a limited time.
      *
-     * @return completes when the entry is applied, on the thread that applies: hand longer work over. A request that came before, by
-     *         its write id, gets what the first one got, and its LSN. Fails with LynseException:
-     *         Overloaded, Unavailable, StaleEpoch (the log has a later one) or InvalidArgument (a payload that is no such message)
-     *         KeyReused, or Conflict on a member of a shard group, when nothing was appended; OutcomeUnknown when it was appended and
-     *         then the disk failed, or the entry was truncated
+     * <p>A retry with a known write id gets the result and LSN of the first attempt. On failure, the future completes with a LynseException:
+     * <ul>
+     * <li>If nothing was appended, the error is Overloaded, Unavailable, StaleEpoch (the log has a later epoch), InvalidArgument (a malformed payload), KeyReused, or Conflict (on a shard group member).
+     * <li>If the entry was appended and then the disk failed or the entry was truncated, the error is OutcomeUnknown.
+     * </ul>
+     *
+     * @return a future that completes on the apply thread when the entry is applied. Dependent actions must hand off long work.
      */
     public CompletableFuture<Applied> submit(Epoch epoch, ParsedEntry entry) {
         Store store;
@@ -154,42 +155,42 @@ public final class Engine implements AutoCloseable {
         return store.submit(epoch, entry);
     }
 
-    /** As above, of bytes that nobody has read yet. */
+    /** Decodes and submits an entry. See {@link #submit(Epoch, ParsedEntry)}. */
     public CompletableFuture<Applied> submit(Epoch epoch, int type, int version, ByteBuffer payload) {
         return submit(epoch, EntryDecoder.parse(type, version, payload));
     }
 
-    /** Whether a request with this write id came before and is remembered: {@link #submit} would then append nothing. */
+    /** Returns whether the request's write id is already known, in which case {@link #submit} would append nothing. */
     public boolean knows(RequestId request) {
         return store().isDuplicate(WriteId.of(ByteString.copyFrom(request.writeId())));
     }
 
-    /** What replication needs of the log. */
+    /** Returns the view of the log that replication uses. */
     public ReplicatedLog log() {
         return copy.log();
     }
 
-    /** Of the last appended entry. */
+    /** Returns the LSN of the last appended entry. */
     public Lsn lastLsn() {
         return copy.lastLsn();
     }
 
-    /** Whether a write that may have been taken behind that LSN would be known again, and not done twice, if it came now. */
+    /** Returns whether a write that may have been accepted after the given LSN would still be deduplicated if it were retried now. */
     public boolean remembers(Lsn since) {
         return WriteMemory.covers(since, lastLsn());
     }
 
-    /** Of the last applied entry. */
+    /** Returns the LSN of the last applied entry. */
     public Lsn appliedLsn() {
         return copy.appliedLsn();
     }
 
-    /** Clock of the largest order stamp ever applied; a hybrid clock must be ahead of it. 0: none. */
+    /** Returns the largest order stamp clock ever applied, or 0 if none. A hybrid clock must stay ahead of it. */
     public long largestStamp() {
         return copy.largestStamp();
     }
 
-    /** Of the collections here; 0: there are none, or this copy is lost. */
+    /** Returns the largest id of an existing collection, or 0 if there is none or the node is quarantined. */
     public long largestCollectionId() {
         Store store = copy.storeIfOpen();
         return store == null ? 0 : store.dataset(VectorDataset.class).catalog().collections().stream().mapToLong(info -> info.id().value()).max().orElse(0);
@@ -200,37 +201,38 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * The best hits of one query. Blocks.
-     * @throws LynseException NotFound; InvalidArgument (dimension, filter); Overloaded; Unavailable (this collection's files); DeadlineExceeded (filter)
+     * Returns the best hits for one query. Blocks.
+     *
+     * @throws LynseException NotFound, InvalidArgument (dimension or filter), Overloaded, Unavailable (the collection has failed) or DeadlineExceeded (filter)
      */
     public Hits search(CollectionId id, Query query) {
         return search(id, query, RequestMemory.unbounded(), unhurried());
     }
 
-    /** @param memory counts what the answer takes */
+    /** @param memory charged for the result */
     public Hits search(CollectionId id, Query query, RequestMemory memory, Deadline deadline) {
         return dataset().reads.search(id, query, memory, deadline);
     }
 
-    /** As below, within no bounds. */
+    /** Runs a batch search without memory or time limits. */
     public List<Hits> batchSearch(CollectionId id, Vectors queries, Query.Options options) {
         return batchSearch(id, queries, options, RequestMemory.unbounded(), unhurried());
     }
 
     /**
-     * One answer per query, in the order of the queries, all from one state; errors as {@link #search}. Blocks.
+     * Returns one result per query, in order, all from the same view. Throws the same errors as {@link #search}. Blocks.
      *
-     * @param memory counts what the answers take
-     * @throws LynseException also PayloadTooLarge, Overloaded when they do not fit into it: before anything is searched, but for fields;
-     *         DeadlineExceeded
+     * @param memory charged for the results
+     * @throws LynseException also DeadlineExceeded, and PayloadTooLarge or Overloaded if the results do not fit in memory. Except for fields, the size is checked before the search starts.
      */
     public List<Hits> batchSearch(CollectionId id, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
         return dataset().reads.batchSearch(id, queries, options, memory, deadline);
     }
 
     /**
-     * Stored rows. Ids that do not exist are left out. Blocks.
-     * @throws LynseException NotFound; Unavailable; PayloadTooLarge when the vectors would not fit into 2 GiB
+     * Reads stored rows, skipping ids that do not exist. Blocks.
+     *
+     * @throws LynseException NotFound, Unavailable, or PayloadTooLarge if the vectors would exceed 2 GiB
      */
     public Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields) {
         return read(id, selection, withVectors, withFields, RequestMemory.unbounded(), unhurried());
@@ -241,72 +243,78 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * @param memory where the rows lie
-     * @throws LynseException as above; PayloadTooLarge, Overloaded when they do not fit into it; of a filter also InvalidArgument, DeadlineExceeded
+     * Reads stored rows within memory and time limits. Blocks.
+     *
+     * @param memory the request's memory, in which the rows are allocated
+     * @throws LynseException NotFound, Unavailable, PayloadTooLarge or Overloaded if the rows do not fit, and InvalidArgument or DeadlineExceeded for a filter
      */
     public Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Deadline deadline) {
         return dataset().reads.read(id, selection, withVectors, withFields, memory, deadline);
     }
 
-    /** Whether the collection has the row, tombstoned or not. Blocks. */
+    /** Returns whether the collection contains the row, with or without a tombstone. Blocks. */
     public boolean hasRow(CollectionId id, RowId row) {
         return dataset().reads.hasRow(id, row);
     }
 
-    /** Counts; {@code withFieldNames} reads every row. Blocks. */
+    /** Returns the collection's statistics. With {@code withFieldNames}, this reads every row. Blocks. */
     public CollectionStats stats(CollectionId id, boolean withFieldNames) {
         return dataset().reads.stats(id, withFieldNames);
     }
 
-    /** What the next exact search of the collection reads. Asks for the copies that it would use. Blocks. */
+    /** Returns how much data the next exact search of the collection reads, and requests any missing quantization. Blocks. */
     public ScanCost scanCost(CollectionId id) {
         return dataset().reads.scanCost(id);
     }
 
     /**
-     * How the collection's searches are answered now.
-     * @throws LynseException NotFound; Unavailable
+     * Returns the current state of the collection's index.
+     *
+     * @throws LynseException NotFound or Unavailable
      */
     public IndexState indexState(CollectionId id) {
         return dataset().collections.get(id).indexState();
     }
 
     /**
-     * The wanted index of a collection, as of the last applied entry.
-     * @return completes when searches are answered by it, or never will be: see the state's phase. Also when the collection is dropped
-     * @throws LynseException NotFound; Unavailable
+     * Waits asynchronously for the index that is requested as of the last applied entry.
+     *
+     * @return a future that completes when the index is ready, its build has failed, or the collection is dropped. The state's phase gives the outcome.
+     * @throws LynseException NotFound or Unavailable
      */
     public CompletableFuture<IndexState> indexBuilt(CollectionId id) {
         return dataset().collections.get(id).indexBuilt();
     }
 
     /**
-     * The index of a collection in figures. Does not wait.
-     * @throws LynseException NotFound; Unavailable
+     * Returns statistics for the collection's index. Does not block.
+     *
+     * @throws LynseException NotFound or Unavailable
      */
     public IndexFigures indexFigures(CollectionId id) {
         return dataset().reads.indexFigures(id);
     }
 
-    /** What was built on this node since its start, and how far the build is that runs. */
+    /** Returns the node's graph build counts since startup, and the progress of the running build. */
     public GraphTally.Counts indexBuilds() {
         return resources.graphBuilds.counts();
     }
 
-    /** Bytes of heap that the build of one graph may take. */
+    /** Returns the heap in bytes that one graph build may use. */
     public long indexHeapMax() {
         return resources.graphBuilds.heapMax();
     }
 
     /**
-     * Puts everything applied into files that a plain copy of the directory finds complete, and drops the log that they replace. Blocks.
-     * @return the last LSN that is covered
+     * Takes and pins a checkpoint, so that a plain copy of the directory is recoverable, and trims the log that it covers. Blocks.
+     *
+     * @return the last LSN that the checkpoint covers
      */
     public Lsn checkpoint() {
         return store().pinCheckpoint();
     }
 
-    /** Applies what was submitted, takes a checkpoint and closes every file. Reads under way keep what they use until they end. */
+    /** Applies the submitted entries, takes a checkpoint and closes all files. Reads in progress keep their views until they finish. */
     @Override
     public void close() {
         try {
@@ -316,12 +324,12 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** Brings every row to Lucene that is applied by now, without forcing anything to disk. */
+    /** Flushes all applied rows to Lucene, without an fsync. */
     void fold() {
         dataset().collections.all().forEach(Collection::fold);
     }
 
-    /** Asks for a fold in the background. */
+    /** Requests a background flush. */
     void foldSoon(CollectionId id) {
         dataset().collections.get(id).foldSoon();
     }

@@ -16,10 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a node is, for probes, metrics and people, see {@link Engine#health}. Never blocks, and answers in quarantine, too, but for {@link #disk}
- * and {@link #keptLog}.
- */
+/** The health of a node, for probes, metrics and operators. See {@link Engine#health}. No method blocks, and all work in quarantine except {@link #disk} and {@link #keptLog}. */
 public final class EngineHealth {
 
     private final NodeCopy copy;
@@ -30,82 +27,77 @@ public final class EngineHealth {
         this.resources = resources;
     }
 
-    /** Why nothing is written any more, or not to some collection, until this process is started again. For people; null: all is well. */
+    /** Returns why the node, or one of its collections, rejects writes until the process restarts. Returns null if there is no such failure. */
     public @Nullable String trouble() {
         return copy.writeFailure();
     }
 
-    /** Whether code is being compiled in spare time, or waits for some; see {@link EngineSettings#warmUp}. */
+    /** Returns whether the JIT warm-up is running or waiting for idle CPU time. See {@link EngineSettings#warmUp}. */
     public boolean isWarmingUp() {
         VectorDataset dataset = datasetIfOpen();
         return dataset != null && dataset.isWarmingUp();
     }
 
     /**
-     * How much room the disk has, and whether writes are refused for it.
-     * @throws LynseException Unavailable, in quarantine
+     * Returns the disk space monitor.
+     *
+     * @throws LynseException Unavailable in quarantine
      */
     public DiskGuard disk() {
         return copy.served().diskGuard();
     }
 
-    /** Whether writes are refused for want of room. */
+    /** Returns whether writes are rejected because the disk is full. */
     public boolean isFull() {
         Store store = copy.storeIfOpen();
         return store != null && store.diskGuard().level() == DiskLevel.FULL;
     }
 
-    /** Whether the log waits for room on a full disk. */
+    /** Returns whether log writes are stalled because the disk is full. */
     public boolean isStalled() {
         Store store = copy.storeIfOpen();
         return store != null && store.isLogStalled();
     }
 
-    /** For how long the disk has kept the log waiting by now, for a force or for room; zero: it does not. */
+    /** Returns how long the log's current disk operation has been running, including any wait for free space, or zero if there is none. */
     public Duration diskSilence() {
         Store store = copy.storeIfOpen();
         return store == null ? Duration.ZERO : store.logWaitTime();
     }
 
     /**
-     * How much log there is, and for whom.
-     * @throws LynseException Unavailable, in quarantine
+     * Returns the size of the log and the claims that retain it.
+     *
+     * @throws LynseException Unavailable in quarantine
      */
     public Kept keptLog() {
         return copy.served().retainedLog();
     }
 
-    /**
-     * Collections whose files are still being looked at, because they were too large to be looked at before the start. They answer:
-     * what is returned with its vector is held against its hash, but a search may pass over a row whose vector is damaged. When damage
-     * is found, the collection answers nothing more.
-     */
+    /** Returns the collections whose checksums are still being verified, because they were too large to verify at startup. They serve requests in the meantime. Rows returned with their vectors are verified against their hashes, but a search may miss a row whose vector is corrupt. Corruption makes the collection unavailable. */
     public List<CollectionId> verifying() {
         VectorDataset dataset = datasetIfOpen();
         return dataset == null ? List.of() : dataset.collections.verifying();
     }
 
-    /** How much was read again in the background, see {@link EngineSettings#scrubBytesPerSecond}. */
+    /** Returns the statistics of the background scrub. See {@link EngineSettings#scrubBytesPerSecond}. */
     public Scrubbed scrubbed() {
         Store store = copy.storeIfOpen();
         return store == null ? Scrubbed.NOTHING : store.scrubProgress();
     }
 
-    /**
-     * Why collections answer nothing, and take no writes, while the others do: their files are damaged or failed. By their names, in their
-     * order; a collection that waits for room on the disk is among them, too.
-     */
+    /** Returns the reason for each collection that rejects reads and writes because its files are corrupt or have failed, sorted by name. This includes collections that are waiting for disk space. */
     public SortedMap<CollectionName, String> unavailableCollections() {
         VectorDataset dataset = datasetIfOpen();
         return dataset == null ? new TreeMap<>(Comparator.comparing(CollectionName::toString)) : dataset.unavailableCollections();
     }
 
-    /** Those among them whose files are damaged, or failed otherwise than for want of room or memory: this copy lacks them for good. */
+    /** Returns the unavailable collections that this node has lost permanently: those that are corrupt, or failed for a reason other than lack of disk space or memory. */
     public SortedMap<CollectionName, String> damagedCollections() {
         return copy.corruptCollections();
     }
 
-    /** Memory outside the heap that one-byte copies of segments take. */
+    /** Returns the off-heap memory used by quantized vectors. */
     public long copyBytes() {
         return resources.quantizedVectors.bytes();
     }

@@ -13,25 +13,24 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an engine works. {@link #of} gives the defaults.
+ * The settings of an engine. {@link #of} returns the defaults.
  *
- * @param directory          data directory; made when it does not exist
- * @param folds              when the recent rows of a collection are written to Lucene
- * @param recentBytesMax     memory of the recent rows of all collections together; when it is full, writes wait
- * @param queueBytesMax      payload bytes of entries that are accepted and not yet applied; one larger entry is taken when there is no other
- * @param queueWait          how long a submit waits for room in the queue before it is refused
- * @param checkpointInterval longest time between an applied entry and the checkpoint that covers it
- * @param checkpointLogBytes payload bytes applied since the last checkpoint that cause the next one
- * @param searchThreads      platform threads that compute searches
- * @param searchQueueMax     searches that may wait for one of these threads
- * @param copies             one-byte copies of segments, for faster scans
- * @param marks              of free disk space; null: by the size of the disk
- * @param kernels            whether exact search runs on our own vector kernels where the JVM can; if not, on Lucene's stock code: slower, the same answers
- * @param warmUp             whether code is compiled in spare time after the start, before the first client needs it
- * @param verifyAtOnceBytes  files of one collection whose checksums are looked at before it answers; those of a larger one are looked at
- *                           in the background, at each start. A disk of 200 MB/s reads the default's 64 MiB in a third of a second
- * @param retention          how long the log is kept for followers and copies
- * @param scrubBytesPerSecond files and rows that are read again all the time, to find what the disk altered; 0: never
+ * @param directory the data directory, which is created if necessary
+ * @param folds the thresholds for flushing a memtable
+ * @param recentBytesMax the memory limit for all memtables together. Writes block when it is reached.
+ * @param queueBytesMax the limit for the payloads of accepted but unapplied entries. A larger entry is accepted if the queue is empty.
+ * @param queueWait how long a write waits for queue capacity before it is rejected
+ * @param checkpointInterval the maximum time between applying an entry and the checkpoint that covers it
+ * @param checkpointLogBytes the number of applied payload bytes that triggers a checkpoint
+ * @param searchThreads the number of platform threads that run searches
+ * @param searchQueueMax the maximum number of searches that wait for a thread
+ * @param copies the settings for quantized vectors, which speed up scans
+ * @param marks the free disk space watermarks, or null to derive them from the disk size
+ * @param kernels whether exact search uses Lynse's SIMD kernels if the JVM supports them. Lucene's functions are slower but give the same results.
+ * @param warmUp whether to JIT-compile hot code in idle time after startup, before clients need it
+ * @param verifyAtOnceBytes the collection size up to which checksums are verified before it serves requests. Larger collections are verified in the background at each startup. At 200 MB/s, the default of 64 MiB takes a third of a second.
+ * @param retention the limits on retaining the log for followers and pins
+ * @param scrubBytesPerSecond the read rate of the continuous scrub that detects disk corruption, or 0 to disable it
  */
 public record EngineSettings(
         Path directory,
@@ -54,7 +53,7 @@ public record EngineSettings(
     private static final long MIB = 1 << 20;
 
     public EngineSettings {
-        atLeastOne("recentBytesMax", recentBytesMax);
+        atLeastOne("memtableBytesMax", recentBytesMax);
         atLeastOne("queueBytesMax", queueBytesMax);
         atLeastOne("checkpointLogBytes", checkpointLogBytes);
         atLeastOne("searchThreads", searchThreads);
@@ -68,7 +67,7 @@ public record EngineSettings(
         return new EngineSettings(
                 directory,
                 FoldLimits.DEFAULT,
-                Math.min(256 * MIB, Machine.memoryBytes() / 8), // a small container has as much for the heap and for requests, too
+                Math.min(256 * MIB, Machine.memoryBytes() / 8), // A small container also needs memory for the heap and for requests.
                 64 * MIB,
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),

@@ -41,10 +41,10 @@ import java.util.function.Supplier;
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of an {@link Engine}, where errors are told. Each uses one {@link View} of one collection. */
+/** Implements the read operations of {@link Engine}, which documents their errors. Each read uses one {@link View} of one collection. */
 final class Reads {
 
-    /** For each character of a condition, while it is read: tokens, and what the grammar makes of them. */
+    /** Estimated heap bytes per character of a filter while it is parsed: the tokens and the syntax tree. */
     private static final long CONDITION_BYTES = 256;
 
     private final Supplier<Catalog> catalog;
@@ -75,7 +75,7 @@ final class Reads {
         memory.countHeap(batch.answerBytes() + batch.scratchBytes());
     }
 
-    /** Who merges answers of several groups needs the same scores from all, also from one that has not heard yet that another metric is wanted. */
+    /** A coordinator that merges results needs comparable scores from all groups, including one that has not applied a metric change yet. The metric of the request therefore takes precedence. */
     private static Metric metric(CollectionInfo info, Query.Options options) {
         return Objects.requireNonNullElse(options.metric(), info.metric());
     }
@@ -107,7 +107,7 @@ final class Reads {
     private Scope scope(View view, @Nullable Condition where, RequestMemory memory, Deadline deadline) {
         if (where == null) return Scope.all(view);
         long read = CONDITION_BYTES * where.text().length();
-        long selected = view.parts().stream().mapToLong(Part::size).sum() / Byte.SIZE; // a bit for each row, until the request is over
+        long selected = view.parts().stream().mapToLong(Part::size).sum() / Byte.SIZE; // one bit per row, held until the request ends
         memory.countHeap(read + selected);
         try {
             return computed(view, () -> filters.select(view, where, deadline));
@@ -148,9 +148,9 @@ final class Reads {
         });
     }
 
-    /** Nobody waits for the rest, and others wait for the processors. */
+    /** Aborts a batch after its deadline: the caller no longer waits, and other requests need the CPU. */
     private static LynseException late(int answered, int queries) {
-        return new LynseException(new LynseError.DeadlineExceeded(answered + " of " + queries + " queries were answered in time: send fewer at once"));
+        return new LynseException(new LynseError.DeadlineExceeded(answered + " of " + queries + " queries completed before the deadline; send fewer queries per request"));
     }
 
     private static void check(float[] query, int dimension) {
@@ -179,7 +179,7 @@ final class Reads {
         }
     }
 
-    /** What a pool thread reads while the caller waits. */
+    /** Runs a read on a pool thread and waits for the result. */
     private <T> T computed(View view, View.Reading<T> task) {
         List<Callable<T>> tasks = List.of(() -> view.reading(task));
         return pool.all(tasks).getFirst();

@@ -28,10 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * One row is added, replaced and deleted, with a search after each: every search sees every write that was acknowledged, while folds,
- * merges and checkpoints run. What searches take beside that is printed, not judged: other work on the machine would decide.
- */
+/** Adds, replaces and deletes one row at a time, with a search after each step. Every search must see every acknowledged write while flushes, merges and checkpoints run. Search latency is printed but not asserted, because it depends on other load on the machine. */
 class AlternationIT {
 
     private static final long FIRST = 1_000_000;
@@ -63,7 +60,7 @@ class AlternationIT {
         alternate(EmbeddingSet.sample(), "FLAT-L2", 500);
     }
 
-    /** {@link HnswRowsIT} checks the same in a normal run, with shorter vectors. */
+    /** {@link HnswRowsIT} covers the same behavior in the default test run, with shorter vectors. */
     @Test
     @Tag("long")
     void everySearchSeesEveryWriteOfTheSampleOnHnsw() throws IOException {
@@ -91,7 +88,7 @@ class AlternationIT {
     private void alternate(EmbeddingSet set, String mode, int rounds) throws IOException {
         exact = mode.startsWith("FLAT");
         var usual = EngineSettings.of(directory).withCheckpointInterval(Duration.ofSeconds(1));
-        EngineSettings settings = rounds < 1_000 ? usual.withFoldRows(20) : usual; // the checkpoint of each block takes the rest: it would leave none to a fold
+        EngineSettings settings = rounds < 1_000 ? usual.withFoldRows(20) : usual; // otherwise each block's checkpoint would flush all rows before the threshold is reached
         try (var engine = new TestEngine(settings, counting)) {
             CollectionId id = engine.create("c", EmbeddingSet.DIMENSION, ElementType.FLOAT32);
             for (int at = 0; at < set.base().count(); at += 1_000) {
@@ -102,9 +99,9 @@ class AlternationIT {
             engine.engine().indexBuilt(id).join();
             engine.engine().checkpoint();
 
-            for (int i = 0; i < Math.min(rounds, WARM_UP_MAX); i++) measure(engine, id, set, i); // the code is compiled, the copies are made
+            for (int i = 0; i < Math.min(rounds, WARM_UP_MAX); i++) measure(engine, id, set, i); // warms up the JIT and builds the quantized vectors
             folds.set(0);
-            // Each block is held against searches just before it: what else the machine does changes within minutes.
+            // Each block is compared with idle searches just before it, because the load on the machine changes within minutes.
             var idle = new double[BLOCKS];
             var busy = new double[BLOCKS];
             for (int block = 0; block < BLOCKS; block++) {
@@ -121,7 +118,7 @@ class AlternationIT {
             }
             double[] ratios = IntStream.range(0, BLOCKS).mapToDouble(block -> busy[block] / idle[block]).sorted().toArray();
             System.out.printf(
-                    "%s, %,d rows, %,d rounds: p50 of a search %.3f ms, idle %.3f ms, ratio %.2f (%.2f to %.2f); %d folds%n",
+                    "%s, %,d rows, %,d rounds: p50 of a search %.3f ms, idle %.3f ms, ratio %.2f (%.2f to %.2f); %d flushes%n",
                     mode, set.base().count(), rounds, median(busy), median(idle), median(ratios), ratios[0], ratios[BLOCKS - 1], folds.get());
             assertThat(folds.get()).isPositive();
             assertThat(engine.engine().stats(id, false).live()).isEqualTo(set.base().count() + survivors.size());
@@ -146,7 +143,7 @@ class AlternationIT {
         }
         assertThat(isThere(engine, id, first)).isFalse();
         assertThat(isThere(engine, id, second)).isEqualTo(round % 4 == 0);
-        // One of long ago: by now it is in Lucene, or on its way there. A graph need not find a row that is far from all others.
+        // Check an older row, which is flushed or being flushed. HNSW may miss a row that is far from all others.
         Survivor other = survivors.get(random.nextInt(survivors.size()));
         if (exact) assertThat(nearest(engine, id, other.vector)).isEqualTo(other.row);
         assertThat(engine.engine().hasRow(id, other.row)).isTrue();
@@ -156,7 +153,7 @@ class AlternationIT {
         return search(engine, id, vector).ids().get(0);
     }
 
-    /** Whether a row has exactly this vector. */
+    /** Returns whether a row has exactly this vector. */
     private boolean isThere(TestEngine engine, CollectionId id, float[] vector) {
         return search(engine, id, vector).scores()[0] < 1e-6f;
     }
@@ -167,7 +164,7 @@ class AlternationIT {
         return hits;
     }
 
-    /** A search like any other, right after a write. */
+    /** Times an ordinary search. */
     private void measure(TestEngine engine, CollectionId id, EmbeddingSet set, int number) {
         var query = new Query(set.queries().row(number % set.queries().count()), TEN);
         long begin = System.nanoTime();
@@ -184,7 +181,7 @@ class AlternationIT {
         return nanos.stream().sorted().skip(nanos.size() / 2).findFirst().orElseThrow() / 1e6;
     }
 
-    /** Of unit length: far from every other row, so its own is the nearest. */
+    /** Returns a random unit vector. It is far from all other rows, so its own row is the nearest. */
     private float[] direction() {
         var vector = new float[EmbeddingSet.DIMENSION];
         double squares = 0;

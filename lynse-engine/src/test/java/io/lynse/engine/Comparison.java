@@ -11,7 +11,7 @@ import io.lynse.model.Rows;
 import java.util.Comparator;
 import java.util.List;
 
-/** Holds an engine's answers against those of the naive model, to the bit. */
+/** Asserts that the engine's results match the reference model bit for bit. */
 final class Comparison {
 
     private Comparison() {}
@@ -34,7 +34,7 @@ final class Comparison {
         }
     }
 
-    /** Rows with vectors and fields. */
+    /** Compares rows including their vectors and fields. */
     static void same(Rows rows, List<NaiveCollection.Row> expected) {
         assertThat(rows.vectors().count()).isEqualTo(expected.size());
         assertThat(rows.ids().toList()).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
@@ -45,7 +45,7 @@ final class Comparison {
         }
     }
 
-    /** Ids and stamps alone. */
+    /** Compares only ids and stamps, and asserts that vectors and fields are absent. */
     static void bare(Rows rows, List<NaiveCollection.Row> expected) {
         assertThat(rows.ids().toList()).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
         assertThat(rows.stamps()).isEqualTo(expected.stream().map(NaiveCollection.Row::stamp).toArray(OrderStamp[]::new));
@@ -53,7 +53,7 @@ final class Comparison {
         assertThat(rows.fields().isNone()).isTrue();
     }
 
-    /** The metric in other words than the engine's: straight from the contract. */
+    /** Computes a metric directly from its definition, independently of the engine's implementation. */
     static float score(Metric metric, float[] a, float[] b) {
         double products = 0;
         double squaresA = 0;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that fills and empties as the test says: what is refused meanwhile, and that nobody has to restart anything. */
+/** Uses a fake disk to check which writes are rejected while it is full, and that the node recovers without a restart. */
 class DiskGuardIT {
 
     private static final CollectionId COLLECTION = new CollectionId(1);
@@ -111,7 +111,7 @@ class DiskGuardIT {
         apply(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(1).setIds(Wire.ids(Ids.of(1))).setDeleted(true).build());
         assertThat(apply(EntryType.COMPACT, Compact.newBuilder().setCollectionId(1).build())).isEqualTo(new Applied.RowsCompacted(1));
 
-        see(10 * MIB, DiskLevel.FULL); // not yet
+        see(10 * MIB, DiskLevel.FULL); // exactly at the hard watermark is still full
         assertFull(EntryType.WRITE_ROWS, rows(3));
         see(12 * MIB, DiskLevel.LOW);
         apply(EntryType.WRITE_ROWS, rows(3));
@@ -135,7 +135,7 @@ class DiskGuardIT {
     @Test
     void anEntryThatWouldReachTheHardMarkIsRefusedWhereASmallOneIsNot() {
         see(12 * MIB, DiskLevel.LOW);
-        long[] many = java.util.stream.LongStream.range(10, 90_010).toArray(); // 720 KB of vectors, as much of ids: twice that is above 2 MiB
+        long[] many = java.util.stream.LongStream.range(10, 90_010).toArray(); // 720 KB each of vectors and ids; twice the total exceeds 2 MiB
         assertFull(EntryType.WRITE_ROWS, rows(many));
         apply(EntryType.WRITE_ROWS, rows(3));
     }

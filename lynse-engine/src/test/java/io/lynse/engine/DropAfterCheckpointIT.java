@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A drop frees its files while a checkpoint is pinned, and the checkpoint stays valid for the other collections. */
+/** A drop deletes the collection's files while a checkpoint is pinned, and the checkpoint stays valid for the other collections. */
 class DropAfterCheckpointIT {
 
     private static final float[] X = {1, 0};
@@ -83,7 +83,7 @@ class DropAfterCheckpointIT {
         assertOnlyTheDroppedCollectionIsUnavailable();
     }
 
-    /** Such a commit claims entries that the copy's log lacks, so the collection would skip the next writes. */
+    /** Such a Lucene commit covers entries that the copied log lacks, so the collection would skip the next writes. */
     @Test
     void aCommitAheadOfTheCopiedLogIsNotServed() throws IOException {
         LiveCopy.of(node, copy);

@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 
 /**
- * Real embeddings of 384 components and unit length, with queries that are not among them.
+ * Real 384-dimensional unit embeddings, with queries that are not part of the base set.
  *
- * @param truth per query the 100 nearest rows by inner product, best first, equal ones by row
+ * @param truth for each query, the 100 nearest rows by inner product, best first, with ties ordered by row
  */
 record EmbeddingSet(Vectors base, Vectors queries, int[][] truth) {
 
@@ -25,12 +25,12 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] truth) {
     private static final Path FULL = Path.of("..", "..", "shared", "data", "debian-minilm");
     private static final int TRUTH = 100;
 
-    /** 5,000 rows, always there. */
+    /** Returns the 5,000-row sample, which is in the repository. */
     static EmbeddingSet sample() throws IOException {
         return read(SAMPLE);
     }
 
-    /** 61,436 rows. The set is not in the repository. If it is missing, the test is skipped. */
+    /** Returns the full set of 61,436 rows. It is not in the repository, and the test is skipped if it is missing. */
     static EmbeddingSet full() throws IOException {
         assumeTrue(Files.isDirectory(FULL), "the full data set is not on this machine");
         return read(FULL);
@@ -52,12 +52,12 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] truth) {
         return new Vectors(bytes.length / Short.BYTES / DIMENSION, DIMENSION, ElementType.FLOAT16, data);
     }
 
-    /** Rows {@code from} until {@code to} of the base. */
+    /** Returns the base rows from {@code from} (inclusive) to {@code to} (exclusive). */
     Vectors rows(int from, int to) {
         return new Vectors(to - from, DIMENSION, ElementType.FLOAT16, base.data().slice(from * base.rowBytes(), (to - from) * base.rowBytes()));
     }
 
-    /** How many of the first k ids are among the first k of these. */
+    /** Counts the top k found ids that are among the top k expected ids. */
     static long overlap(Ids found, Ids expected, int k) {
         return IntStream.range(0, Math.min(k, found.size()))
                 .filter(i -> IntStream.range(0, k).anyMatch(j -> found.intAt(i) == expected.intAt(j)))

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many clients at once, while folds, merges and checkpoints run. */
+/** Runs concurrent clients while flushes, merges and checkpoints are in progress. */
 class EngineConcurrencyIT {
 
     private static final int WRITERS = 4;
@@ -127,7 +127,7 @@ class EngineConcurrencyIT {
             for (int row = 0; row < rows.length; row++) rows[row] = vector(row, row);
             engine.bulkAdd(id, rows);
             List<Callable<Boolean>> searches = new ArrayList<>();
-            // Of all rows, so that a search takes long beside what it takes to ask for one.
+            // Return all rows, so that running a search takes much longer than submitting one.
             var all = new Query.Options(5000, true, 0);
             for (int i = 0; i < 40; i++) searches.add(() -> engine.engine().search(id, new Query(vector(1, 2), all)).size() == 5000);
             int answered = 0;
@@ -162,7 +162,7 @@ class EngineConcurrencyIT {
                     .hasMessage("Dimension mismatch: expected 8, got 3");
             assertThatThrownBy(() -> engine.engine().batchSearch(
                             id, Vectors.of(rows), new Query.Options(1, false, 0), RequestMemory.unbounded(), Deadline.after(Duration.ZERO)))
-                    .hasMessageContaining("0 of 50 queries were answered in time");
+                    .hasMessageContaining("0 of 50 queries completed before the deadline");
         }
     }
 

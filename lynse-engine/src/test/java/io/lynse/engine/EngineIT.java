@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Conditions and answers of one engine, one claim each. */
+/** Tests the validation and results of a single engine, one behavior per test. */
 class EngineIT {
 
     private static final Query.Options TEN = new Query.Options(10, false, 0);
@@ -95,7 +95,7 @@ class EngineIT {
         Fields kept = Fields.of(Map.of("kept", true));
         engine.add(id, Ids.of(1, 2), Arrays.asList(kept, kept), X, Y);
         engine.mark(id, Ids.of(1), true);
-        engine.engine().stats(id, false); // folds: the rest happens to stored rows
+        engine.engine().stats(id, false); // flushes, so that the following writes change stored rows
         engine.upsert(id, Ids.of(1), Y);
         engine.upsert(id, Ids.of(2), List.of(Fields.EMPTY), X);
         Rows rows = rows(id);
@@ -231,7 +231,7 @@ class EngineIT {
         assertThat(engine.engine().catalog().byId(second)).isEmpty();
     }
 
-    /** The coordinator that sent it slept, and by now another one had the database created anew. */
+    /** The coordinator that sent the drop was paused, and another one has since recreated the database. */
     @Test
     void aDropThatComesLateLeavesWhatWasCreatedSince() {
         CollectionId old = engine.create("old");

@@ -51,14 +51,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random operations on an engine and on a naive model, with reopening, checkpoints and copies of the live directory in
- * between; after every few, all that can be read is compared. Folds run in the background all the while, and every now and then one is
- * held between two of its phases for some steps. A failing seed is in the test's name; give it back with {@code -Dlynse.seed=N}.
- * {@code -Dlynse.engine.seeds=N} (4) chooses how many.
+ * Runs random operations on an engine and on a reference model, with restarts, checkpoints and copies of the live directory in between. Every few steps, everything readable is compared. Flushes run in the background, and occasionally one is paused between two phases for several steps.
+ *
+ * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} sets the number of seeds (default 4).
  */
 class EngineModelPropertyTest {
 
-    /** Conditions over {@link RandomRows#fields}, and what they mean. */
+    /** Filters over {@link RandomRows#fields}, each with an equivalent predicate. */
     private static final Map<String, Predicate<Map<String, @Nullable Object>>> CONDITIONS = Map.of(
             "n > 0", fields -> fields.get("n") instanceof Long n && n > 0,
             "n IS NULL", fields -> !fields.containsKey("n"),
@@ -95,11 +94,11 @@ class EngineModelPropertyTest {
         random = new Random(seed);
         dimension = 1 + random.nextInt(40);
         halved = seed % 2 == 0;
-        // With copies of the smallest segments, that are there when they are there: the answers do not depend on it.
+        // Quantize even the smallest segments. Results must not depend on whether the quantized vectors are ready.
         var copies = new CopySettings(1, random.nextInt(2) << 20, Duration.ZERO);
         var folds = new FoldLimits(1 + random.nextInt(60), 1 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
         var settings = EngineSettings.of(temporary.resolve("node"))
-                .withFolds(folds, random.nextInt(3) == 0 ? 3_000 : 64 << 20) // some batches are larger than all recent rows may be
+                .withFolds(folds, random.nextInt(3) == 0 ? 3_000 : 64 << 20) // some batches exceed the whole memtable budget
                 .withCheckpointInterval(Duration.ofHours(1))
                 .withCopies(copies);
         try (var engine = new TestEngine(settings, gate)) {
@@ -141,14 +140,14 @@ class EngineModelPropertyTest {
                 switch (random.nextInt(4)) {
                     case 0 -> engine.reopen();
                     case 1 -> engine.engine().checkpoint();
-                    case 2 -> engine.drop(engine.create("passing")); // the catalog alone is written
+                    case 2 -> engine.drop(engine.create("passing")); // writes only the catalog
                     default -> compareCopy(engine, id);
                 }
             }
         }
     }
 
-    /** From here on the steps run beside a fold that stands still, until something needs it done. */
+    /** Pauses a flush. The following steps run concurrently with it until one of them needs it to finish. */
     private void holdFold(TestEngine engine, CollectionId id) {
         if (gate.isHolding()) return;
         FoldPhase phase = FoldPhase.values()[random.nextInt(FoldPhase.values().length)];
@@ -186,14 +185,14 @@ class EngineModelPropertyTest {
         }
     }
 
-    /** A retry changes nothing, whatever was done since. */
+    /** Retries an earlier write, which must change nothing regardless of later writes. */
     private void repeat(TestEngine engine) {
         if (sent.isEmpty()) return;
         int which = random.nextInt(sent.size());
         Lsn before = engine.engine().lastLsn();
         assertThat(engine.apply(EntryType.WRITE_ROWS, sent.get(which))).isEqualTo(answers.get(which));
         assertThat(engine.engine().lastLsn()).isEqualTo(before);
-        // As it may stand in the log of another member.
+        // Append the duplicate directly, as it could arrive from another member's log.
         engine.engine().log().append(before.next(), TestEngine.EPOCH, EntryType.WRITE_ROWS_VALUE, 1, sent.get(which).toByteString().asReadOnlyByteBuffer());
         await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> engine.engine().appliedLsn().equals(before.next()));
     }
@@ -275,7 +274,7 @@ class EngineModelPropertyTest {
         Comparison.same(engine.search(id, new Query(queries[0], range)), model, metric, queries[0], range);
     }
 
-    /** What a filter selects, in whatever part of the view a row lies, and the same of rows that were changed since the last time. */
+    /** Compares filtered reads and searches. They cover rows in every part of the view, including rows changed since the filter last ran. */
     private void compareFiltered(Engine engine, CollectionId id) {
         String text = List.copyOf(CONDITIONS.keySet()).get(random.nextInt(CONDITIONS.size()));
         Predicate<Map<String, @Nullable Object>> means = Objects.requireNonNull(CONDITIONS.get(text));

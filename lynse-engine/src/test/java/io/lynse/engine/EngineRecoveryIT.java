@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node is after a crash, and with damaged or missing files. A copy of a live directory is what kill -9 leaves. */
+/** Tests recovery after a crash and with corrupt or missing files. A copy of a live directory simulates {@code kill -9}. */
 class EngineRecoveryIT {
 
     private static final float[] X = {1, 0};
@@ -66,14 +66,14 @@ class EngineRecoveryIT {
             engine.bulkAdd(idle, X);
             engine.engine().checkpoint();
             engine.bulkAdd(busy, X);
-            assertThat(engine.engine().checkpoint()).isEqualTo(engine.engine().lastLsn()); // the idle one does not hold it back
+            assertThat(engine.engine().checkpoint()).isEqualTo(engine.engine().lastLsn()); // the idle collection does not hold the checkpoint back
             engine.reopen();
             assertThat(engine.engine().stats(idle, false).rows()).isEqualTo(1);
             assertThat(engine.engine().stats(busy, false).rows()).isEqualTo(2);
         }
     }
 
-    /** The ids come from the cluster's metadata, and what was declared later may be created first. */
+    /** Ids come from the cluster metadata, and a collection that was declared later may be created first. */
     @Test
     void aCollectionThatWasOvertakenIsCreatedOverRestartsAndOnlyOnce() {
         try (var engine = new TestEngine(temporary)) {
@@ -113,7 +113,7 @@ class EngineRecoveryIT {
         try (var engine = Engine.open(EngineSettings.of(copy))) {
             assertThat(engine.catalog().collections()).isEmpty();
         }
-        // A crash before the catalog was written: the log alone knows of the drop, and the folder is still there.
+        // Simulate a crash before the catalog was written: only the log records the drop, and the directory still exists.
         copyLog(node, temporary.resolve("before"));
         try (var engine = Engine.open(EngineSettings.of(temporary.resolve("before")))) {
             assertThat(engine.catalog().collections()).isEmpty();
@@ -122,7 +122,7 @@ class EngineRecoveryIT {
         }
     }
 
-    /** The catalog on disk is then ahead of every collection. */
+    /** After the drop, the catalog on disk is ahead of every collection. */
     @Test
     void aDropWritesTheCatalogAndOtherCollectionsLoseNothingByThat() throws IOException {
         Path node = temporary.resolve("node");
@@ -161,7 +161,7 @@ class EngineRecoveryIT {
             good = engine.create("good");
             engine.bulkAdd(bad, X);
             engine.bulkAdd(good, X);
-            engine.engine().checkpoint(); // and one at close: the catalog knows of the files' first commit with the second
+            engine.engine().checkpoint(); // close takes a second checkpoint, which records the first Lucene commit in the catalog
         }
         delete(folder(temporary, bad));
         try (var engine = new TestEngine(temporary)) {
@@ -213,7 +213,7 @@ class EngineRecoveryIT {
         }
     }
 
-    /** The disk rots while the node runs, too. */
+    /** Corruption can also occur while the node is running. */
     @Test
     void aRowThatIsNotWhatWasWrittenIsNotReturned() throws IOException {
         try (var engine = new TestEngine(temporary)) {
@@ -247,7 +247,7 @@ class EngineRecoveryIT {
             Path folder = folder(temporary.resolve("node"), bad);
             Path away = temporary.resolve("away");
             Files.move(folder, away);
-            engine.bulkAdd(bad, X); // recent: acknowledged and seen, needs no file
+            engine.bulkAdd(bad, X); // in the memtable: acknowledged and visible without any file
             assertThat(engine.engine().search(bad, ALL).ids()).isEqualTo(Ids.of(0, 1, 2));
             engine.engine().checkpoint();
             assertUnavailable(() -> engine.engine().search(bad, ALL), "collection " + bad + " is unavailable on this node");
@@ -319,7 +319,7 @@ class EngineRecoveryIT {
         }
         Path segment = temporary.resolve("log/0000000001.wal");
         byte[] content = Files.readAllBytes(segment);
-        content[150] ^= 1; // in the first entry
+        content[150] ^= 1; // inside the first entry
         Files.write(segment, content);
         assertQuarantined("log damaged", segment.toString(), "at byte 128");
     }
@@ -333,13 +333,13 @@ class EngineRecoveryIT {
         assertQuarantined("the log ends at LSN 0 and the catalog is at 3: log files are missing");
     }
 
-    /** Without a catalog every collection would look like one that no catalog knows, and those are deleted. */
+    /** Without a catalog every collection directory would look orphaned, and orphans are deleted. */
     @Test
     void aLostCatalogCostsNoCollectionItsFiles() throws IOException {
         CollectionId id;
         try (var engine = new TestEngine(EngineSettings.of(temporary), LogSettings.DEFAULT.withSegmentBytes(1 << 21), FoldObserver.NONE)) {
             id = engine.create("c");
-            for (int i = 0; i < 40; i++) engine.bulkAdd(id, new float[16_384], new float[16_384]); // more than a segment of the log
+            for (int i = 0; i < 40; i++) engine.bulkAdd(id, new float[16_384], new float[16_384]); // more than one log segment
         }
         Path catalog = temporary.resolve("catalog");
         byte[] content = Files.readAllBytes(catalog);

@@ -14,11 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The log forces an entry together with its neighbours, also with one that was appended this very moment: it could be durable and
- * applied before it was noted who waits for it, and then neither it nor anything behind it was answered. CrashIT found it as a child
- * that hung; on a disk that forces at once it took less than a hundred writes.
- */
+/** Regression test for a race in group commit. The log can fsync an entry immediately after it is appended, together with its neighbors. If the entry is applied before its future is registered, neither that write nor any later one completes. On a disk with instant fsync, fewer than a hundred writes expose the race. */
 class EveryAnswerIT {
 
     private static final int WRITES = 60_000;
@@ -28,16 +24,16 @@ class EveryAnswerIT {
 
     @Test
     void everyWriteIsAnsweredHoweverSoonItIsDurable() throws InterruptedException {
-        Path forcedAtOnce = WatchedFiles.path(temporary, _ -> true); // no real force is asked for: the log is as fast as it can be
+        Path forcedAtOnce = WatchedFiles.path(temporary, _ -> true); // skips the real fsync, so that the log is as fast as possible
         try (var engine = new TestEngine(forcedAtOnce)) {
             CollectionId id = engine.create("c");
             var message = UpdateCollection.newBuilder().setCollectionId(id.value()).setDescription("d").build();
             var free = new Semaphore(3);
             for (int i = 0; i < WRITES; i++) {
-                assertThat(free.tryAcquire(1, TimeUnit.MINUTES)).as("the writes before %s are answered", i).isTrue();
+                assertThat(free.tryAcquire(1, TimeUnit.MINUTES)).as("the writes before %s complete", i).isTrue();
                 CompletableFuture<Applied> _ = engine.send(EntryType.UPDATE_COLLECTION, message).whenComplete((_, _) -> free.release());
             }
-            assertThat(free.tryAcquire(3, 1, TimeUnit.MINUTES)).as("all are answered").isTrue();
+            assertThat(free.tryAcquire(3, 1, TimeUnit.MINUTES)).as("all writes complete").isTrue();
         }
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exact means exact: against ground truth from elsewhere, and where float32 alone would get it wrong. */
+/** Checks exact search against independently computed ground truth, and on inputs where float32 arithmetic alone gives the wrong order. */
 class ExactSearchIT {
 
     @TempDir
@@ -52,7 +52,7 @@ class ExactSearchIT {
         }
     }
 
-    /** Rows a few units in the last place apart, with large and small magnitudes: the scan's float32 sums cannot order them. */
+    /** The rows differ by a few ulps and mix large and small magnitudes, so the float32 sums of the scan cannot order them. */
     @ParameterizedTest
     @ValueSource(strings = {"FLAT-IP", "FLAT-L2", "FLAT-COS"})
     void ordersWhatFloat32SumsCannot(String mode) {
@@ -82,7 +82,7 @@ class ExactSearchIT {
         }
     }
 
-    /** Rounded to float32 as answers are, negated where higher is better. */
+    /** Returns the score rounded to float32, as in results, and negated if higher is better. */
     private static float score(String mode, float[] a, float[] b) {
         double product = 0;
         double squareA = 0;
@@ -108,11 +108,11 @@ class ExactSearchIT {
             engine.bulkAdd(id, new float[] {3e38f, -3e38f, 1}, new float[] {1, 2, 3}, new float[] {-3e38f, 3e38f, 5});
             Hits hits = engine.engine().search(id, new Query(new float[] {3e38f, 3e38f, 1}, new Query.Options(3, false, 0)));
             assertThat(hits.ids()).isEqualTo(Ids.of(1, 0, 2));
-            assertThat(hits.scores()).containsExactly(Float.POSITIVE_INFINITY, 0, 0); // beside 9e76 a 5 is nothing in float64 either
+            assertThat(hits.scores()).containsExactly(Float.POSITIVE_INFINITY, 0, 0); // next to 9e76, a 5 is lost in float64 too
         }
     }
 
-    /** In float32 the sum of the second row is minus infinity on its way, and stays so. */
+    /** In float32, a partial sum of the second row overflows to negative infinity and stays there. */
     @Test
     void sumsThatOverflowOnTheirWayDropNoRow() {
         try (var engine = new TestEngine(directory)) {
@@ -123,7 +123,7 @@ class ExactSearchIT {
         }
     }
 
-    /** Its length is more than a float32 holds. */
+    /** The norm of the second vector exceeds the float32 range. */
     @Test
     void theLongestVectorsAreFoundByTheirDirection() {
         try (var engine = new TestEngine(directory)) {

@@ -10,12 +10,12 @@ import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
-/** Carries a checkpoint from one engine to another in one process, piece by piece. */
+/** Transfers a snapshot between two engines in one process, chunk by chunk. */
 public final class FileCopies {
 
     private FileCopies() {}
 
-    /** Fetches what is missing. @return the bytes that were carried */
+    /** Fetches the missing ranges and returns the number of bytes transferred. */
     public static long fetch(GivenCheckpoint from, IncomingCopy to, int pieceBytes) {
         long carried = 0;
         ByteBuffer piece = ByteBuffer.allocate(pieceBytes);
@@ -29,7 +29,7 @@ public final class FileCopies {
         return carried;
     }
 
-    /** Replaces the copy of an engine by that of another. */
+    /** Replaces the data of the receiver with a snapshot of the source. */
     public static CopyContents replace(Engine giver, Engine taker) {
         try (GivenCheckpoint given = giver.storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());

@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A node's copy is replaced by another member's, file by file, while that one goes on. */
+/** Replaces a node's data with a snapshot of another member, which keeps running during the transfer. */
 class FileCopyIT extends GiverAndTaker {
 
     private static final int GRAPH_ROWS = 2500;
@@ -88,7 +88,7 @@ class FileCopyIT extends GiverAndTaker {
             FileCopies.fetch(given, copy, 1_000);
             copy.verify(() -> false);
             taker.storage().install(copy);
-            assertThat(giver.engine().log().firstLsn()).as("the log goes on behind the checkpoint").isLessThanOrEqualTo(given.lsn().next());
+            assertThat(giver.engine().log().firstLsn()).as("the log retains the entries after the snapshot").isLessThanOrEqualTo(given.lsn().next());
             assertThat(taker.appliedLsn()).isEqualTo(given.lsn());
         }
         assertThat(head(taker, plain).vectors().row(0)).isEqualTo(before.vectors().row(0));
@@ -172,7 +172,7 @@ class FileCopyIT extends GiverAndTaker {
                 }));
             }
             for (int round = 0; round < 5; round++) FileCopies.replace(giver.engine(), taker);
-            boolean _ = answering.await(1, TimeUnit.MINUTES); // on a busy machine one may not have had its turn yet
+            boolean _ = answering.await(1, TimeUnit.MINUTES); // on a busy machine a reader may not have run yet
             stop.set(true);
             for (var reader : readers) assertThat(reader.get()).isPositive();
         }

@@ -7,10 +7,7 @@ import io.lynse.engine.flush.FoldPhase;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds a fold of an engine in the background between two of its phases, for as long as a test wants to look at the collection. It lets
- * go by itself when anybody waits for the fold: an entry that needs room, a checkpoint, the end.
- */
+/** Pauses a background flush between two phases while a test inspects the collection. The gate opens automatically when anything waits for the flush: an entry that needs memtable capacity, a checkpoint, or shutdown. */
 final class FoldGate implements FoldObserver {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -23,15 +20,16 @@ final class FoldGate implements FoldObserver {
         notifyAll();
     }
 
-    /** Whether a fold waits here. */
+    /** Returns whether a flush is paused at this gate. */
     synchronized boolean isHolding() {
         return held;
     }
 
     /**
-     * Returns when a fold waits here.
-     * @param change   brings a recent row: without one there is nothing to fold
-     * @param foldSoon asks for a fold
+     * Triggers a flush and returns when it is paused at the given phase.
+     *
+     * @param change writes a row to the memtable, so that there is something to flush
+     * @param foldSoon requests a flush
      */
     void hold(FoldPhase phase, Runnable change, Runnable foldSoon) {
         await().atMost(TIMEOUT).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> {
@@ -39,7 +37,7 @@ final class FoldGate implements FoldObserver {
                 closeAt(phase);
                 change.run();
             }
-            foldSoon.run(); // again, should an earlier fold have ended just now
+            foldSoon.run(); // request again, in case an earlier flush has just ended
             return isHolding();
         });
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with some collections, and an empty one that takes its files. */
+/** Test fixture with a snapshot source that has some collections, and an empty receiver. */
 abstract class GiverAndTaker {
 
     static final int DIMENSION = 8;
@@ -68,7 +68,7 @@ abstract class GiverAndTaker {
         return taker;
     }
 
-    /** As replication would bring it. */
+    /** Appends the source's remaining log entries to the receiver, as replication would. */
     void followTheLog() {
         try (var reader = giver.engine().log().read(taker.log().lastLsn().next())) {
             for (var entry = reader.next(); entry != null; entry = reader.next()) {

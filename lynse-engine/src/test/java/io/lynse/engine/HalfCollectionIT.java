@@ -27,17 +27,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A collection of float16 keeps two bytes per component, and is else like one of float32 that was given the rounded numbers. */
+/** A float16 collection stores two bytes per component, and otherwise behaves like a float32 collection with the rounded values. */
 class HalfCollectionIT {
 
     private static final int DIMENSION = 64;
 
-    /** Positive and negative, zeros and subnormal ones included. */
+    /** The number of finite float16 values of both signs, including zeros and subnormals. */
     private static final int FINITE_HALVES = 2 * 0x7C00;
 
     private static final int ROWS = FINITE_HALVES / DIMENSION;
 
-    /** So many times that a graph is worth it. */
+    /** Enough repetitions for the collection to get an HNSW graph. */
     private static final int REPEATED = 3;
 
     @TempDir
@@ -109,7 +109,7 @@ class HalfCollectionIT {
         }
     }
 
-    /** The tail is merged into the graph by copying. */
+    /** The unindexed rows are merged into the graph by copying their vectors. */
     @Test
     void aGraphTakesInWhatCameAfterIt() {
         CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT16);
@@ -161,7 +161,7 @@ class HalfCollectionIT {
         return rows;
     }
 
-    /** Not what float16 holds. */
+    /** Returns random vectors that float16 cannot represent exactly. */
     private float[][] gaussian(int count) {
         return Stream.generate(() -> {
             var vector = new float[DIMENSION];

@@ -21,13 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A graph most of whose rows are deleted. The walk passes over rows that are gone, so it could end before it has found k of those that
- * are left, or find only those that it comes upon. Either way k hits come while there are k rows, and nearly all are the nearest.
- */
+/** Searches a graph in which most rows are deleted. The traversal skips deleted rows, so it could end before it finds k live rows, or return only those it happens to visit. A search must still return k hits if there are k live rows, with high recall. */
 class HnswDeletionsIT {
 
-    /** Enough that a seventieth of it is more than a walk would be spared for. */
+    /** Large enough that the graph is still traversed, not scanned, when only a seventieth of the rows remain. */
     private static final int ROWS = 24_000;
 
     private static final int DIMENSION = 16;
@@ -67,16 +64,21 @@ class HnswDeletionsIT {
         engine.close();
     }
 
-    /** @param share of the rows that go; @param folded whether Lucene knows of it, or only the recent rows do */
-    @ParameterizedTest(name = "{0} of 100 deleted, folded: {1}")
+    /**
+     * Deletes random rows.
+     *
+     * @param share the percentage of rows to delete
+     * @param folded whether the deletions are flushed to Lucene or only in the memtable
+     */
+    @ParameterizedTest(name = "{0}% deleted, flushed: {1}")
     @CsvSource({"50, true", "80, true", "90, true", "93, true", "99, true", "90, false", "99, false"})
     void holdsWhenRowsGoAtRandom(int share, boolean folded) {
         var random = new Random(share);
         holds(LongStream.range(0, ROWS).filter(row -> random.nextInt(100) < share).toArray(), folded);
     }
 
-    /** All rows that are near to one point, the entry to the rest of the graph perhaps among them. */
-    @ParameterizedTest(name = "{0} of 100 deleted")
+    /** Deletes the rows nearest to one point, which may include the graph's entry point. */
+    @ParameterizedTest(name = "{0}% deleted")
     @ValueSource(ints = {30, 60, 80, 90, 93, 99})
     void holdsWhenAWholeRegionGoes(int share) {
         holds(IntStream.range(0, ROWS).boxed().sorted(Comparator.comparingDouble(row -> distance(VECTORS[0], VECTORS[row]))).limit((long) ROWS * share / 100)
@@ -89,12 +91,12 @@ class HnswDeletionsIT {
         assertThat(engine.engine().indexState(id).linked()).as("the graph is kept").isEqualTo(ROWS);
         int live = ROWS - gone.length;
         for (int k : new int[] {K, live / 20, live / 2, live, live + 1}) {
-            assertThat(engine.engine().search(id, new Query(VECTORS[1], new Query.Options(k, false, 0))).size()).as("hits of %d", k).isEqualTo(Math.min(k, live));
+            assertThat(engine.engine().search(id, new Query(VECTORS[1], new Query.Options(k, false, 0))).size()).as("hits for k = %d", k).isEqualTo(Math.min(k, live));
         }
         assertThat(recall(gone)).isGreaterThanOrEqualTo(RECALL_MIN);
     }
 
-    /** A search within a threshold is always exact. */
+    /** A search with a threshold is always exact, so it provides the ground truth. */
     private static double recall(long[] gone) {
         var exact = new Query.Options(K, false, 0, OptionalDouble.of(1e30));
         int found = 0;

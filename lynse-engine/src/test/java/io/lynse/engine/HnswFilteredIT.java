@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A graph finds the nearest of some rows, too. */
+/** Tests the recall of filtered HNSW search. */
 class HnswFilteredIT {
 
     private static final int K = 10;
@@ -61,16 +61,16 @@ class HnswFilteredIT {
             var setting = IndexSetting.newBuilder().setMode("HNSW-L2").setParameters(IndexParameters.newBuilder().setEfSearch(NARROW));
             engine.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(setting).build());
             assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(set.base().count());
-            assertThat(walked(engine.engine(), id, set)).as("recall of a beam that is too narrow to find all").isBetween(0.5, 0.999);
+            assertThat(walked(engine.engine(), id, set)).as("recall with a beam too narrow to find every neighbor").isBetween(0.5, 0.999);
         }
         try (DirectoryReader reader = DirectoryReader.open(FSDirectory.open(directory.resolve("collections").resolve(id.toString())))) {
             LeafReader segment = reader.leaves().getFirst().reader();
-            assertThat(segment.maxDoc()).as("all rows have one graph").isEqualTo(set.base().count());
-            for (int share : new int[] {2, 10}) assertThat(recall(segment, set, share)).as("one row of " + share).isGreaterThanOrEqualTo(0.95);
+            assertThat(segment.maxDoc()).as("all rows are in one graph").isEqualTo(set.base().count());
+            for (int share : new int[] {2, 10}) assertThat(recall(segment, set, share)).as("filter selects one row in " + share).isGreaterThanOrEqualTo(0.95);
         }
     }
 
-    /** With so narrow a beam a search does walk, and finds nothing that the filter does not select. */
+    /** Returns the recall with a beam so narrow that the search traverses the graph instead of scanning. Also asserts that all hits match the filter. */
     private static double walked(Engine engine, CollectionId id, EmbeddingSet set) {
         var where = new Condition("row >= 2500");
         Query.Options walking = new Query.Options(NARROW, false, NARROW).where(where);

@@ -15,12 +15,12 @@ import java.util.OptionalDouble;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Collections of made-up rows, graphs over them, and how much of the exact answers those find. */
+/** Creates collections of random rows, builds HNSW graphs over them, and measures recall. */
 final class HnswFixture {
 
     static final int DIMENSION = 12;
 
-    /** More than are scanned without a graph. */
+    /** Above the threshold below which rows are scanned without a graph. */
     static final int ROWS = 4_000;
 
     static final int K = 10;
@@ -33,14 +33,14 @@ final class HnswFixture {
         return id;
     }
 
-    /** With a build under way that takes far longer than a test waits for its end. */
+    /** Creates a collection and starts a graph build that takes much longer than any test waits. */
     CollectionId building(TestEngine engine) {
         CollectionId id = filled(engine);
         beginBuild(engine, id);
         return id;
     }
 
-    /** As {@link #building}, of a collection that has none. */
+    /** Starts a slow build as {@link #building} does, on an existing collection without an index. */
     static void beginBuild(TestEngine engine, CollectionId id) {
         engine.setIndex(id, "HNSW-L2", 200, 3_200);
         await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBuilds().linked() > 0);
@@ -61,7 +61,7 @@ final class HnswFixture {
         return new Query(vector, new Query.Options(k, false, 0));
     }
 
-    /** Of 100 queries. A search within a threshold is always exact. */
+    /** Returns the recall over 100 queries. A search with a threshold is always exact, so it provides the ground truth. */
     double recall(TestEngine engine, CollectionId id, Metric metric) {
         var exact = new Query.Options(K, false, 0, OptionalDouble.of(metric.higherIsBetter() ? -1e30 : 1e30));
         int found = 0;
@@ -78,7 +78,7 @@ final class HnswFixture {
         return IntStream.range(0, count).mapToObj(i -> vector()).toArray(float[][]::new);
     }
 
-    /** Of any length, so that inner product, distance and direction disagree. */
+    /** Returns a vector with a random norm, so that inner product, L2 and cosine rank rows differently. */
     float[] vector() {
         var vector = new float[DIMENSION];
         float length = 0.1f + 3 * random.nextFloat();

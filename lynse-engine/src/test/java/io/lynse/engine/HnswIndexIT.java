@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life of an HNSW index: built, replaced, removed, given up and cut short. */
+/** Tests the lifecycle of an HNSW index: build, replacement, removal, cancellation and interruption. */
 class HnswIndexIT {
 
     @TempDir
@@ -45,7 +45,7 @@ class HnswIndexIT {
         }
     }
 
-    /** A graph made for one metric leads astray in another: it is neither walked nor taken over. */
+    /** A graph built for one metric is misleading for another, so it is neither searched nor reused. */
     @Test
     void anotherMetricGetsAGraphOfItsOwn() {
         try (var engine = new TestEngine(directory)) {
@@ -70,7 +70,7 @@ class HnswIndexIT {
         }
     }
 
-    /** Who waits for the first waits for the second then; of the first nothing is left. */
+    /** Callers that wait for the first build then wait for the second. The first build is discarded. */
     @Test
     void anotherMetricAskedForDuringABuildTakesItsPlace() {
         try (var engine = new TestEngine(directory)) {
@@ -95,7 +95,7 @@ class HnswIndexIT {
         }
     }
 
-    /** One graph is on the heap at a time; one that waits for its turn is given up as well as one that is being built. */
+    /** Only one graph is built at a time. A queued build can be cancelled just like a running one. */
     @Test
     void aBuildThatWaitsForAnotherCollectionsIsGivenUpToo() {
         try (var engine = new TestEngine(directory)) {
@@ -159,7 +159,7 @@ class HnswIndexIT {
         }
     }
 
-    /** It costs minutes on a large collection, so a crash soon after it must not lose it: it is followed by a checkpoint. */
+    /** A build takes minutes on a large collection. A checkpoint follows it, so that a crash soon afterwards does not lose it. */
     @Test
     void aBuildThatIsDoneSurvivesACrash() {
         try (var engine = new TestEngine(EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)))) {

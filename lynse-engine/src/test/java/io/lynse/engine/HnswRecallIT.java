@@ -27,16 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** HNSW with default settings finds at least 95 of 100 of the ten nearest, whatever happened since the graph was built. */
+/** HNSW with default settings keeps a recall@10 of at least 0.95, whatever happens after the graph is built. */
 class HnswRecallIT {
 
     private static final int K = 10;
     private static final double RECALL_MIN = 0.95;
 
-    /** With fewer rows half of them are scanned; see {@link HnswFilteredIT}. */
+    /** In a smaller collection, a filter that selects half of the rows causes a scan. See {@link HnswFilteredIT}. */
     private static final int WALKED_MIN = 50_000;
 
-    /** What the client sends when nobody says anything. */
+    /** The value that the client sends by default. */
     private static final int NPROBE_DEFAULT = 10;
 
     private static final Query.Options DEFAULTS = new Query.Options(K, false, NPROBE_DEFAULT);
@@ -63,7 +63,12 @@ class HnswRecallIT {
         holds(EmbeddingSet.full(), "HNSW-L2", ElementType.FLOAT32, 10_000, 5_000);
     }
 
-    /** @param added rows that come after the build; @param deleted rows of the graph that go then */
+    /**
+     * Checks the recall after a build, adds, deletes, a restart and compaction.
+     *
+     * @param added the number of rows added after the build
+     * @param deleted the number of indexed rows deleted afterwards
+     */
     private void holds(EmbeddingSet set, String mode, ElementType elements, int added, int deleted) throws IOException {
         int all = set.base().count();
         try (var engine = new TestEngine(directory)) {
@@ -85,7 +90,7 @@ class HnswRecallIT {
             assertThat(recall(engine, id, set)).as("after deletes").isGreaterThanOrEqualTo(RECALL_MIN);
 
             engine.reopen();
-            assertThat(engine.engine().indexState(id).linked()).as("the graph is there at once").isPositive();
+            assertThat(engine.engine().indexState(id).linked()).as("the graph is available right after the restart").isPositive();
             assertThat(recall(engine, id, set)).as("after a restart").isGreaterThanOrEqualTo(RECALL_MIN);
 
             assertThat(engine.compact(id)).isEqualTo(deleted);
@@ -101,7 +106,7 @@ class HnswRecallIT {
         }
     }
 
-    /** Of the graph's answers, among the exact ones: a search within a threshold is always exact. Their scores must be equal. */
+    /** Returns the recall of the graph search. A search with a threshold is always exact, so it provides the ground truth. */
     private static double recall(TestEngine engine, CollectionId id, EmbeddingSet set) {
         return recall(engine, id, set, null);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a search through a graph finds, whatever happens to the rows. Where most of them go: {@link HnswDeletionsIT}. */
+/** Tests HNSW search results while rows change. {@link HnswDeletionsIT} covers mass deletion. */
 class HnswRowsIT {
 
     @TempDir
@@ -40,7 +40,7 @@ class HnswRowsIT {
 
     private final HnswFixture hnsw = new HnswFixture();
 
-    /** A zero vector has no direction: 1 away from everything, and on nobody's way to anything. */
+    /** A zero vector has no direction. Its cosine distance to every vector is 1, and it does not help graph navigation. */
     @Test
     void zeroVectorsAreUnrelatedByCosine() {
         try (var engine = new TestEngine(directory)) {
@@ -90,13 +90,13 @@ class HnswRowsIT {
             CollectionId id = hnsw.filled(engine);
             build(engine, id, "HNSW-L2");
             engine.bulkAdd(id, hnsw.vectors(ROWS));
-            engine.engine().checkpoint(); // folds
+            engine.engine().checkpoint(); // flushes the memtable
             await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexState(id).linked() == 2 * ROWS);
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
         }
     }
 
-    /** Ids, scores and their order are the exact search's, for all that the graph finds; and it finds nearly all. */
+    /** Every hit has the same score and relative order as in exact search, and recall stays high. */
     @ParameterizedTest
     @EnumSource(value = Metric.class, names = {"IP", "L2", "COSINE"})
     void anyChangesAfterABuildAreSeen(Metric metric) {
@@ -112,7 +112,7 @@ class HnswRowsIT {
                     case 0, 1 -> {
                         put(engine, id, rows, WriteKind.UPSERT, some);
                         for (long row : some) deleted.remove(row);
-                        if (metric != Metric.IP) { // by inner product a longer row may score higher than the row itself
+                        if (metric != Metric.IP) { // with inner product, a longer vector may outscore the row itself
                             Hits found = engine.engine().search(id, nearest(Objects.requireNonNull(rows.get(some[0])), 1));
                             assertThat(found.ids()).as("the next search sees a write").isEqualTo(Ids.of(some[0]));
                         }
@@ -145,11 +145,11 @@ class HnswRowsIT {
         }
     }
 
-    /** What is written while a graph is built is found before it is there, and after. */
+    /** Rows written during a graph build are searchable both before and after the build completes. */
     @Test
     void writesDuringABuildAreFoundAtOnceAndAfterIt() {
         var rows = new TreeMap<Long, float[]>();
-        Path forcedAtOnce = WatchedFiles.path(directory, _ -> true); // a busy disk would give the build the time to end
+        Path forcedAtOnce = WatchedFiles.path(directory, _ -> true); // with real fsyncs, a busy disk could let the build finish too early
         try (var engine = new TestEngine(EngineSettings.of(forcedAtOnce).withFoldRows(200))) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             put(engine, id, rows, WriteKind.ADD, LongStream.range(0, ROWS).toArray());
@@ -180,7 +180,7 @@ class HnswRowsIT {
         assertThat(hits.size()).isEqualTo(K);
         for (int i = 0; i < K; i++) {
             float[] row = rows.get(hits.ids().intAt(i));
-            if (row == null) throw new AssertionError("row " + hits.ids().get(i) + " was found and is not live");
+            if (row == null) throw new AssertionError("row " + hits.ids().get(i) + " was returned but is not live");
             assertThat(hits.scores()[i]).isEqualTo((float) Distances.of(metric).between(query, row));
             if (i > 0) assertThat(metric.compareScores(hits.scores()[i - 1], hits.scores()[i])).isLessThanOrEqualTo(0);
         }

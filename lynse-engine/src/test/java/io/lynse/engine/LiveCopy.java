@@ -9,11 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/**
- * Copies the directory of a running engine, as a crash would leave it. A merge in the background drops its own temporary files
- * and what no commit needs, before or while they are copied: those are passed over. A file that a commit needs is not dropped,
- * and if it were, the copy would not open.
- */
+/** Copies the directory of a running engine, to simulate the state after a crash. A background merge may delete temporary and unreferenced files during the copy, and those are skipped. Files that a Lucene commit references are never deleted; otherwise the copy would fail to open. */
 public final class LiveCopy {
 
     private LiveCopy() {}

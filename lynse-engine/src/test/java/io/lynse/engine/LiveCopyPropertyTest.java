@@ -62,10 +62,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A directory is copied, file by file in any order and block by block, while rows are written, folded, merged, committed and trimmed and
- * collections come and go. The copy opens at some LSN, not before the last write that was acknowledged when the checkpoint returned, and
- * holds exactly what the entries up to there say. Only a collection that was dropped during the copy may be unavailable.
- * A failing seed is in the test's name; give it back with {@code -Dlynse.seed=N}.
+ * Copies a data directory block by block, with the files in random order, while rows are written, flushed, merged and committed, the log is trimmed, and collections are created and dropped. The copy must open at an LSN no older than the last write acknowledged when the checkpoint returned, and contain exactly the state at that LSN. Only a collection that was dropped during the copy may be unavailable.
+ *
+ * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}.
  */
 class LiveCopyPropertyTest {
 
@@ -74,7 +73,7 @@ class LiveCopyPropertyTest {
     private static final int WRITES_PER_FILE = 3;
     private static final LogSettings SMALL_SEGMENTS = new LogSettings(64 << 10, 4 << 10, 64 << 10, Duration.ofMillis(1));
 
-    /** One acknowledged entry and what it does to the model. */
+    /** An acknowledged entry and its effect on the model. */
     private record Done(Lsn lsn, Consumer<Map<CollectionId, NaiveCollection>> effect) {}
 
     @TempDir
@@ -126,15 +125,15 @@ class LiveCopyPropertyTest {
     private void awaitWrites(int more, Future<?> writer) {
         int wanted = history.size() + more;
         while (history.size() < wanted) {
-            if (writer.isDone()) throw new AssertionError("the writer ended", cause(writer));
-            LockSupport.parkNanos(100_000); // leaves the processor to the writer
+            if (writer.isDone()) throw new AssertionError("the writer stopped early", cause(writer));
+            LockSupport.parkNanos(100_000); // yields the CPU to the writer
         }
     }
 
     private static Throwable cause(Future<?> writer) {
         try {
             writer.get();
-            return new IllegalStateException("without a failure");
+            return new IllegalStateException("the writer reported no failure");
         } catch (ExecutionException | InterruptedException failed) {
             return failed;
         }
@@ -198,7 +197,7 @@ class LiveCopyPropertyTest {
         return Objects.requireNonNull(model.get(id));
     }
 
-    /** As the primary of a shard group does. */
+    /** Appends and commits an entry as the primary of a shard group does. */
     private static CompletableFuture<Applied> ordered(ReplicatedLog log, ParsedEntry entry) {
         Lsn lsn = log.lastLsn().next();
         CompletableFuture<Applied> applied = log.append(lsn, TestEngine.EPOCH, log.admit(entry));
@@ -217,7 +216,7 @@ class LiveCopyPropertyTest {
         return applied.result();
     }
 
-    /** As {@code cp -r} might, only in a worse order: folders are listed when their turn comes, and writes go on between files and blocks. */
+    /** Copies like {@code cp -r}, but in random order. Each directory is listed when it is reached, and writes continue between files and blocks. */
     private void copy(Path from, Path to, Future<?> writer) throws IOException {
         Files.createDirectories(to);
         List<Path> entries;
@@ -245,12 +244,12 @@ class LiveCopyPropertyTest {
                 if (copying.nextInt(4) == 0) awaitWrites(1, writer);
             }
         } catch (NoSuchFileException gone) {
-            // as cp says: cannot stat
+            // The file was deleted in the meantime. Skip it, as cp does.
         }
     }
 
     private void compare(Path copy, Lsn before, boolean member, Set<CollectionId> droppedSince) {
-        for (int opening = 0; opening < 2; opening++) { // the first makes it a directory of its own
+        for (int opening = 0; opening < 2; opening++) { // the first open converts the backup into a regular data directory
             try (Engine engine = TestEngine.open(EngineSettings.of(copy), SMALL_SEGMENTS)) {
                 Lsn lsn = engine.appliedLsn();
                 if (opening == 0) assertThat(lsn).isGreaterThanOrEqualTo(before);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who keeps the log of a running engine, whose checkpoints come by themselves, ten in a second. */
+/** Tests what retains the log of a running engine that takes ten automatic checkpoints per second. */
 class LogRetentionIT {
 
     private static final CollectionId COLLECTION = new CollectionId(1);
@@ -66,7 +66,7 @@ class LogRetentionIT {
         Lsn covered = writeAndCover();
         assertThat(engine.log().firstLsn()).isEqualTo(new Lsn(1));
         assertThat(holder()).isEqualTo(new Claim.Follower(FOLLOWER, new Lsn(1)));
-        engine.log().confirmed(FOLLOWER, covered); // nothing is written any more: its word alone lets the log go
+        engine.log().confirmed(FOLLOWER, covered); // no more writes follow: the confirmation alone must release the log
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         await().until(() -> engine.health().keptLog().bytes() < 512 << 10);
     }
@@ -99,7 +99,7 @@ class LogRetentionIT {
         Lsn covered = writeAndCover();
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         assertThat(pinned).isLessThan(covered);
-        assertThat(directory.resolve(PinnedCheckpoint.FILE)).as("it would lead a copy astray").doesNotExist();
+        assertThat(directory.resolve(PinnedCheckpoint.FILE)).as("a stale pin file would corrupt a later backup").doesNotExist();
     }
 
     @Test
@@ -116,7 +116,7 @@ class LogRetentionIT {
         Lsn pinned = engine.checkpoint();
         Lsn covered = writeAndCover();
         assertThat(engine.log().firstLsn()).isLessThanOrEqualTo(pinned.next());
-        free.set(2 << 20); // from enough to less than a quarter of the hard mark at one look
+        free.set(2 << 20); // drops from ample space to under a quarter of the hard watermark between two checks
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         assertThat(directory.resolve(PinnedCheckpoint.FILE)).doesNotExist();
         assertThat(engine.health().disk().isExhausted()).isTrue();
@@ -138,7 +138,7 @@ class LogRetentionIT {
         return Engine.open(settings.withRetention(limits), SMALL_SEGMENTS, FoldObserver.NONE, disk);
     }
 
-    /** Writes 1 MB and waits until a checkpoint has it. @return the last entry */
+    /** Writes 1 MB, waits until a checkpoint covers it, and returns the last LSN. */
     private Lsn writeAndCover() {
         for (int i = 0; i < 100; i++) {
             var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[10][256]), null, FieldBlock.NONE);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the shell of the replication protocol asks of the log for entries of this node's own. */
+/** Tests the log operations that the replication shell uses for locally originated entries. */
 class MemberLogIT {
 
     private record Told(long lsn, WriteId id, boolean remembered) {}
@@ -81,7 +81,7 @@ class MemberLogIT {
         assertThat(told).containsExactly(new Told(first, entry.decoded().writeId(), true), new Told(first + 1, entry.decoded().writeId(), true));
     }
 
-    /** Past the protocol nobody writes: the entry would be of no epoch, and on no other member. */
+    /** A write that bypassed the protocol would belong to no epoch and reach no other member. */
     @Test
     void aMemberAppendsNothingOfItsOwnAccord() {
         Lsn last = log.lastLsn();
@@ -132,7 +132,7 @@ class MemberLogIT {
     @Test
     void roomThatIsGivenBackIsThereForOthers() {
         ParsedEntry large = rows(collection, 1000);
-        for (int i = 0; i < 1000; i++) log.admit(large).close(); // together far above the bound
+        for (int i = 0; i < 1000; i++) log.admit(large).close(); // the total far exceeds the queue budget
         assertThat(append(large)).isNotDone();
     }
 

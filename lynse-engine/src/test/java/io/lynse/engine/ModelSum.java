@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.lucene.util.BytesRef;
 
-/** What a model's rows sum up to, row by row, held against what an engine says when it applies an entry that asks for it. */
+/** Compares the row checksum of the reference model with the one that the engine reports for a checksum entry. */
 final class ModelSum {
 
     private ModelSum() {}

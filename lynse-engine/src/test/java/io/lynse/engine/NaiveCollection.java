@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a collection should do, said as simply as possible: a map, gone through from end to end. */
+/** The reference model of a collection: a plain map that is scanned in full. */
 public final class NaiveCollection {
 
     public record Row(RowId id, float[] vector, Fields fields, OrderStamp stamp, boolean deleted) {}
@@ -21,7 +21,7 @@ public final class NaiveCollection {
     public long largestIntId = -1;
     public boolean holdsTextIds;
 
-    /** As it is now, whatever is done to this one later. */
+    /** Returns an independent copy of the current state. */
     NaiveCollection copy() {
         var copy = new NaiveCollection();
         copy.rows.putAll(rows);

@@ -45,9 +45,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A view never changes: whatever is written, folded, merged and compacted after it was published, it answers as it did. Random writes to
- * one collection, of which views are kept for a while with a copy of the model each. A failing seed is in the test's name; give it back
- * with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} (5) chooses how many, from seed 3 on.
+ * A read view is immutable: later writes, flushes, merges and compactions do not change its results. The test writes randomly to one collection and keeps some views for a while, each with a copy of the model.
+ *
+ * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} sets the number of seeds (default 5), starting at seed 3.
  */
 class OldViewsPropertyTest {
 
@@ -71,7 +71,7 @@ class OldViewsPropertyTest {
 
     static LongStream seeds() {
         Long given = Long.getLong("lynse.seed");
-        // 3 to 7 are the fewest with every combination of elements, dimension and memory that 1 to 8 have.
+        // Seeds 3 to 7 are the smallest range that covers every combination of element type, dimension and memory budget in seeds 1 to 8.
         return given != null ? LongStream.of(given) : LongStream.range(3, 3 + Integer.getInteger("lynse.engine.seeds", 5));
     }
 
@@ -80,7 +80,7 @@ class OldViewsPropertyTest {
     void answerAsTheyDidWhenTheyWereNew(long seed) throws IOException {
         random = new Random(seed);
         elements = seed % 2 == 0 ? ElementType.FLOAT16 : ElementType.FLOAT32;
-        dimension = seed % 3 == 0 ? 8_000 : 7; // long vectors come to lie in memory that the next tables use again
+        dimension = seed % 3 == 0 ? 8_000 : 7; // long vectors are stored in memory that later memtables reuse
         var limits = new FoldLimits(1 + random.nextInt(80), 32 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
         try (pool;
                 var folds = new Folds(limits, seed % 4 == 1 ? 700 : 64 << 20, 2, gate);
@@ -137,7 +137,7 @@ class OldViewsPropertyTest {
         return elements == ElementType.FLOAT16 ? RandomRows.halves(given).row(0) : given;
     }
 
-    /** A batch of one is never too large to be a recent row. */
+    /** A batch of one row always fits into the memtable. */
     private List<RowId> oneId() {
         return List.of(RowId.of(random.nextInt(400)));
     }

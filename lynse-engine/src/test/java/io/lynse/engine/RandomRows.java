@@ -13,15 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** What a random client writes. */
+/** Generates random vectors, fields and ids. */
 final class RandomRows {
 
     private RandomRows() {}
 
-    /**
-     * Multiples of 1/8, so that ties are frequent, a few of them off by too little for float16: every sum is exact in double, whatever
-     * its order.
-     */
+    /** Returns a vector of multiples of 1/8, so that ties are frequent. Some components have an offset too small for float16. Every sum is exact in double, in any order. */
     static float[] vector(Random random, int dimension) {
         var vector = new float[dimension];
         for (int i = 0; i < dimension; i++) {
@@ -31,7 +28,7 @@ final class RandomRows {
         return vector;
     }
 
-    /** As a client sends them that packs two bytes per number: rounded. */
+    /** Rounds and packs rows as a client that sends float16 does. */
     static Vectors halves(float[]... rows) {
         var data = ByteBuffer.allocate(rows.length * rows[0].length * Short.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (float[] row : rows) {
@@ -49,7 +46,7 @@ final class RandomRows {
         };
     }
 
-    /** Up to eleven, mostly of a few hundred that come again, in any order; integers and texts. */
+    /** Returns up to eleven distinct integer and string ids in random order. Most come from a pool of a few hundred, so they recur. */
     static List<RowId> distinctIds(Random random) {
         var ids = new HashSet<RowId>();
         int count = random.nextInt(12);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A request that comes again is answered by what it did the first time, and not done again. */
+/** A retried request receives its original result and is not applied twice. */
 class RepeatedWritesIT {
 
     private static final float[] X = {1, 0};
@@ -92,7 +92,7 @@ class RepeatedWritesIT {
         assertThatThrownBy(() -> engine.apply(EntryType.WRITE_ROWS, rows)).isInstanceOf(LynseException.class).hasMessage("external id 5 already exists");
     }
 
-    /** Nothing is decided about a write whose collection this group does not have yet. */
+    /** A not-found result is not cached, because the group may not have the collection yet. */
     @Test
     void aWriteThatCameBeforeItsCollectionIsDoneWhenItComesAgain() {
         Path node = temporary.resolve("node");
@@ -190,7 +190,7 @@ class RepeatedWritesIT {
             id = engine.create("c");
             rows = generated(engine, id);
             engine.apply(EntryType.WRITE_ROWS, rows);
-            LiveCopy.of(node, temporary.resolve("killed")); // before any checkpoint: the log alone knows it
+            LiveCopy.of(node, temporary.resolve("killed")); // before any checkpoint, so only the log has the entry
         }
         for (Path directory : new Path[] {temporary.resolve("killed"), node}) {
             try (var engine = new TestEngine(directory)) {
@@ -215,7 +215,7 @@ class RepeatedWritesIT {
             engine.apply(EntryType.WRITE_ROWS, rows);
             append(engine, rows);
             assertThat(engine.engine().stats(id, false).rows()).isEqualTo(2);
-            engine.drop(engine.create("passing")); // the catalog is written, with the repeat below its LSN; the collection's files are not
+            engine.drop(engine.create("passing")); // writes the catalog at an LSN after the duplicate, but not the collection's files
             await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(node.resolve("collections/2")));
             append(engine, rows);
             LiveCopy.of(node, temporary.resolve("killed"));
@@ -240,12 +240,12 @@ class RepeatedWritesIT {
             Files.move(folder, temporary.resolve("away"));
             engine.bulkAdd(id, X, X, X);
             engine.mark(id, Ids.of(1), true);
-            var compact = Compact.newBuilder().setCollectionId(id.value()).setWriteId(TestEngine.writeId()).build(); // needs a fold, which fails
+            var compact = Compact.newBuilder().setCollectionId(id.value()).setWriteId(TestEngine.writeId()).build(); // needs a flush, which fails
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> engine.apply(EntryType.COMPACT, compact))
                         .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
             }
-            engine.engine().checkpoint(); // the catalog has the entry's LSN; the collection does not
+            engine.engine().checkpoint(); // the catalog now covers the entry's LSN, but the collection does not
             if (Files.exists(folder)) Files.delete(folder);
             Files.move(temporary.resolve("away"), folder);
             engine.reopen();
@@ -255,12 +255,12 @@ class RepeatedWritesIT {
         }
     }
 
-    /** Rows without ids. */
+    /** Returns a write of two rows without ids. */
     private static WriteRows generated(TestEngine engine, CollectionId id) {
         return engine.entry(id, new RowBatch(WriteKind.ADD, Vectors.of(X, Y), null, FieldBlock.NONE));
     }
 
-    /** As the entry of another member, which this one has not seen before. */
+    /** Appends an entry directly, as if it were replicated from another member. */
     private static void append(TestEngine engine, WriteRows rows) {
         Lsn lsn = engine.engine().lastLsn().next();
         ByteString bytes = rows.toByteString();

@@ -41,9 +41,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A member's log under random submits, entries of other members (whole and frame by frame), commits, truncations, rises of the epoch, restarts
- * and kills, against a list. What is applied is always exactly the committed entries. A failing seed is in the test's name; give it back with
- * {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} (4) chooses how many.
+ * Compares a member's log with a list under random local submits, replicated entries (whole and frame by frame), commits, truncations, epoch changes, restarts and kills. The applied entries must always be exactly the committed entries.
+ *
+ * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} sets the number of seeds (default 4).
  */
 class ReplicatedLogPropertyTest {
 
@@ -52,13 +52,13 @@ class ReplicatedLogPropertyTest {
     @TempDir
     Path temporary;
 
-    /** One entry: adds the row with its number under the id of its number. */
+    /** One entry, which adds a row whose id and vector are both its number. */
     private record Model(long number, long epoch) {}
 
-    private final List<Model> log = new ArrayList<>(); // entry LSN - base - 1
+    private final List<Model> log = new ArrayList<>(); // indexed by LSN - base - 1
     private final Map<Long, CompletableFuture<Applied>> waiting = new TreeMap<>(); // by LSN
     private Random random = new Random(0);
-    private long base; // LSN of the last entry from before the node became a member
+    private long base; // the last LSN before the node became a member
     private long committed;
     private long epoch = TestEngine.EPOCH.value();
     private long numbers;
@@ -99,7 +99,7 @@ class ReplicatedLogPropertyTest {
                         stopped();
                         engine = Engine.open(settings(directory));
                     }
-                    case 20 -> { // killed: what was appended is durable here, and what was applied is not in files
+                    case 20 -> { // simulate a kill: appended entries are durable, but applied ones are not flushed
                         engine.log().sync(engine.lastLsn()).join();
                         String copy = "copy" + copies++;
                         LiveCopy.of(temporary.resolve(directory), temporary.resolve(copy));
@@ -143,7 +143,7 @@ class ReplicatedLogPropertyTest {
             int half = random.nextInt(payload.remaining());
             if (half > 0) entry.add(payload.slice(0, half));
             assertThat(entry.bytes()).isEqualTo(half);
-            if (random.nextInt(4) == 0) { // its stream broke: it never was
+            if (random.nextInt(4) == 0) { // the stream broke, so the entry is discarded
                 log.removeLast();
                 return;
             }
@@ -163,7 +163,7 @@ class ReplicatedLogPropertyTest {
         long upTo = committed + random.nextLong(last() - committed + 1);
         engine.log().commitUpTo(new Lsn(upTo));
         committed = Math.max(committed, upTo);
-        if (random.nextInt(3) == 0) engine.log().commitUpTo(new Lsn(random.nextLong(committed + 1))); // late: changes nothing
+        if (random.nextInt(3) == 0) engine.log().commitUpTo(new Lsn(random.nextLong(committed + 1))); // a late, lower commit LSN changes nothing
     }
 
     private void truncate(Engine engine) {

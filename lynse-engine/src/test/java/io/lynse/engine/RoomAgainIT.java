@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Collections whose files met a full disk have every acknowledged row when there is room again, also after the next start. */
+/** Collections whose files hit a full disk have every acknowledged row once space is available again, and after a restart. */
 class RoomAgainIT {
 
     private static final long MIB = 1 << 20;
@@ -85,7 +85,7 @@ class RoomAgainIT {
         engine.bulkAdd(first, new float[] {1});
         engine.bulkAdd(second, new float[] {1}, new float[] {2});
         engine.mark(second, Ids.of(0), true);
-        engine.compact(second); // makes files when it is applied again
+        engine.compact(second); // creates files when it is replayed
         engine.bulkAdd(first, new float[] {2});
         fill(first, second);
 
@@ -96,7 +96,7 @@ class RoomAgainIT {
             if (create && change.path().toString().contains("/collections/" + first + "/pending_segments")) committing.countDown();
             if (create && change.path().toString().contains("/collections/" + second + "/_") && applying.getCount() > 0) {
                 applying.countDown();
-                awaitFor(committing, Duration.ofSeconds(2)); // in vain, as it should be
+                awaitFor(committing, Duration.ofSeconds(2)); // expected to time out
             }
             return true;
         });
@@ -109,7 +109,7 @@ class RoomAgainIT {
         assertWhole(second, 1);
     }
 
-    /** Of a member: entries that others have repeated. */
+    /** On a member, the log can contain duplicate entries from another member. */
     @Test
     void whatWasRepeatedIsNotDoneTwice() {
         CollectionId sound = engine.create("sound");
@@ -125,11 +125,11 @@ class RoomAgainIT {
         assertWhole(sound, 1);
     }
 
-    /** A quota was met, say: the disk itself seems to have room, and the log is kept for a follower that is away. */
+    /** Simulates an exceeded quota: the disk reports free space, and the log is retained for an absent follower. */
     @Test
     void anOldPartOfTheLogThatNobodyHereNeedsMayBeUnreadable() throws IOException {
         freeWhenFull = 100 * MIB;
-        engine.engine().log().register(new NodeId("follower")); // keeps the log
+        engine.engine().log().register(new NodeId("follower")); // retains the log
         CollectionId idle = engine.create("idle");
         CollectionId hit = engine.create("hit");
         for (int i = 0; i < 300; i++) engine.bulkAdd(hit, new float[256]);
@@ -144,7 +144,7 @@ class RoomAgainIT {
         assertWhole(idle, 0);
     }
 
-    /** The disk refuses what a checkpoint puts into the collections' files. */
+    /** Fills the disk and takes a checkpoint, whose writes to the given collections fail. */
     private void fill(CollectionId... hit) {
         full = true;
         engine.engine().checkpoint();
@@ -156,7 +156,7 @@ class RoomAgainIT {
         assertThat(engine.engine().stats(id, false).rows()).isEqualTo(rows);
     }
 
-    /** As the entry of another member, which this one has not seen before. */
+    /** Appends an entry directly, as if it were replicated from another member. */
     private void appendAgain(WriteRows rows) {
         Lsn lsn = engine.engine().lastLsn().next();
         ByteString bytes = rows.toByteString();
@@ -176,7 +176,7 @@ class RoomAgainIT {
 
     private static void awaitFor(CountDownLatch latch, Duration most) {
         try {
-            assertThat(latch.await(most.toMillis(), TimeUnit.MILLISECONDS)).as("a commit of what is applied in part").isFalse();
+            assertThat(latch.await(most.toMillis(), TimeUnit.MILLISECONDS)).as("a partially replayed state must not be committed").isFalse();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }

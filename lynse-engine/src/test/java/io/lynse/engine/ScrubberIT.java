@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a disk alters while a collection is open is found without anybody reading it. */
+/** The scrubber detects corruption in an open collection without any client read. */
 class ScrubberIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -49,7 +49,11 @@ class ScrubberIT {
         engine.close();
     }
 
-    /** Changes a byte in the midst of the vectors. @param sum writes the checksum that fits the altered file */
+    /**
+     * Flips a bit in the middle of the vector file.
+     *
+     * @param sum whether to rewrite the file checksum to match the changed content
+     */
     private void alter(boolean sum) throws IOException {
         Path vectors;
         try (Stream<Path> all = Files.walk(folder.resolve("collections"))) {

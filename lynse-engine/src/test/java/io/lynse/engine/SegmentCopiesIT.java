@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Copies change how a segment is searched and never what is found: one engine with copies, one without, and the same entries. */
+/** Quantized vectors change how a segment is searched, but never the results. Two engines, one with quantization and one without, receive the same entries. */
 class SegmentCopiesIT {
 
     private static final int DIMENSION = 24;
@@ -90,7 +90,7 @@ class SegmentCopiesIT {
         compare();
     }
 
-    /** Of these {@link StockFallbackIT} compares the answers with and without copies, too. */
+    /** {@link StockFallbackIT} also compares results with and without quantization for these modes. */
     @ParameterizedTest
     @Tag("long")
     @CsvSource({"FLAT-L2, FLOAT32", "FLAT-IP, FLOAT16", "FLAT-COS, FLOAT16"})
@@ -122,13 +122,13 @@ class SegmentCopiesIT {
     @Test
     void areFreedWhenTheirSegmentsMergeAway() {
         create("FLAT-L2");
-        // Every batch becomes a segment with a copy; the merges keep the segments few.
+        // Every batch becomes a segment with quantized vectors. Merges keep the number of segments low.
         for (int batch = 0; batch < 40; batch++) {
             add(batch * 60, batch * 60 + 60);
             awaitCopies();
         }
         compare();
-        // Rows that a merge has copied are there once: a leak would hold those of its sources, too.
+        // Merged rows are counted once. A leak would also retain the quantized vectors of the source segments.
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
             search(copying, List.of(vector()), new Query.Options(1, false, 0));
             assertThat(copying.engine().copies().pending()).isZero();
@@ -158,19 +158,19 @@ class SegmentCopiesIT {
         copying.close();
         plain.close();
         assertThat(makers()).isEmpty();
-        // Far more than the kernels need, which takes seconds all the same.
+        // The warm-up limit is far longer than the kernels need, but their warm-up still takes seconds.
         copying = new TestEngine(EngineSettings.of(directory.resolve("warm")).withCopies(new CopySettings(1, 64 * MIB, Duration.ofHours(1))));
         id = copying.create("c", DIMENSION, ElementType.FLOAT32);
         copying.setIndex(id, "FLAT-IP", true);
         copying.add(id, ids(0, ROWS), vectors(ROWS));
         copying.engine().fold();
         search(copying, List.of(vector()), new Query.Options(1, false, 0));
-        await().until(() -> copying.engine().copies().bytes() > 0); // taken when it begins; where the kernels are compiled already it may soon be done
+        await().until(() -> copying.engine().copies().bytes() > 0); // memory is reserved at the start; with compiled kernels the task may finish quickly
         copying.close();
         assertThat(makers()).isEmpty();
     }
 
-    /** Those at work: a thread may be there for a moment after its executor has ended. */
+    /** Returns the quantization threads that are running Lynse code. An idle thread can briefly outlive its executor. */
     private static List<String> makers() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(thread -> Arrays.stream(thread.getValue()).anyMatch(frame -> frame.getClassName().startsWith("io.lynse.")))
@@ -201,7 +201,7 @@ class SegmentCopiesIT {
         both(engine -> engine.add(id, ids(from, to), vectors));
     }
 
-    /** Every row is in a segment, and in its copy. */
+    /** Waits until every row is in a segment and quantized. */
     private void awaitCopies() {
         copying.engine().fold();
         await().atMost(Duration.ofSeconds(60)).until(() -> {
@@ -233,7 +233,7 @@ class SegmentCopiesIT {
         return engine.engine().batchSearch(id, Vectors.of(queries.toArray(float[][]::new)), options);
     }
 
-    /** Integers and texts by turns, not in the order in which they are inserted. */
+    /** Returns a mix of integer and string ids whose order differs from the insertion order. */
     private static Ids ids(int from, int to) {
         var ids = new ArrayList<RowId>();
         IntStream.range(from, to).forEach(i -> ids.add(i % 3 == 0 ? RowId.of("row-" + (9_999 - i)) : RowId.of(99_999L - i)));
@@ -244,7 +244,7 @@ class SegmentCopiesIT {
         return Stream.generate(this::vector).limit(count).toArray(float[][]::new);
     }
 
-    /** Few different components, and every fourth vector one of very few: ties are frequent, at the k-th place too. */
+    /** Returns a vector with few distinct component values. Every fourth vector comes from a tiny set, so ties are frequent, including at rank k. */
     private float[] vector() {
         var vector = new float[DIMENSION];
         boolean common = random.nextInt(4) == 0;

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A batch for which the memory beside the heap does not suffice is there wholly after the next start, or not at all. */
+/** If direct memory runs out while a batch is applied, the batch is either fully present or fully absent after a restart. */
 class StarvedEngineIT {
 
     private static final int ROWS = 100;
@@ -43,14 +43,14 @@ class StarvedEngineIT {
             List<ByteBuffer> taken = takeAll();
             try {
                 engine.bulkAdd(id, new float[ROWS][256]);
-                throw new AssertionError("there was memory for it");
+                throw new AssertionError("expected the write to run out of direct memory");
             } catch (LynseException refused) {
                 System.out.println(refused.getMessage());
             }
             assertThat(engine.engine().health().unavailableCollections()).hasSize(1);
-            assertThat(engine.engine().health().damagedCollections()).as("files to be replaced").isEmpty();
+            assertThat(engine.engine().health().damagedCollections()).as("collections reported as corrupt").isEmpty();
             taken.clear();
-            System.gc(); // which gives it back
+            System.gc(); // frees the direct buffers
         }
         try (var engine = new TestEngine(directory)) {
             assertThat(engine.engine().stats(id, false).rows()).isIn((long) ROWS, 2L * ROWS);

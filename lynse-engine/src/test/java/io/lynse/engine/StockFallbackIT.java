@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Without our kernels searches are slower and find the same, to the last bit: with them switched off, and in a JVM that lacks their module or compiler. */
+/** Searches without the SIMD kernels are slower but return bit-identical results. Covers disabled kernels, and JVMs without the Vector API module or the C2 compiler. */
 class StockFallbackIT {
 
     private static final int DIMENSION = 20;
@@ -41,9 +41,9 @@ class StockFallbackIT {
         assertThat(searchInAnotherJvm("--add-modules", "jdk.incubator.vector", "-XX:TieredStopAtLevel=1")).isEqualTo(withKernels);
     }
 
-    /** Prints what a JVM finds that cannot run the kernels. */
+    /** Prints the search results of a JVM that cannot run the kernels. */
     static void main(String[] arguments) {
-        if (FlatScanner.isAvailable()) throw new IllegalStateException("the kernels are there");
+        if (FlatScanner.isAvailable()) throw new IllegalStateException("the kernels are unexpectedly available");
         System.out.print(searchAll(settings(Path.of(arguments[0])), false));
     }
 
@@ -52,7 +52,7 @@ class StockFallbackIT {
                 .withCopies(new CopySettings(1, 64 << 20, Duration.ZERO));
     }
 
-    /** Segments, recent rows, tombstones. */
+    /** Creates collections with segments, memtable rows and tombstones. */
     private void fill() {
         var random = new Random(3);
         try (var engine = new TestEngine(settings(directory))) {
@@ -73,7 +73,7 @@ class StockFallbackIT {
         try (var engine = new TestEngine(settings)) {
             for (long id = 1; id <= COLLECTIONS; id++) {
                 var collection = new CollectionId(id);
-                engine.add(collection, Ids.range(10_000, 50), vectors(new Random(id), 50)); // stay recent
+                engine.add(collection, Ids.range(10_000, 50), vectors(new Random(id), 50)); // these rows stay in the memtable
                 search(engine, collection, 4);
                 if (copied && FlatScanner.isAvailable()) awaitCopies(engine, collection);
                 for (Hits hits : search(engine, collection, 40)) {
@@ -108,7 +108,7 @@ class StockFallbackIT {
         return out;
     }
 
-    /** Few different components: ties are frequent. */
+    /** Returns vectors with few distinct component values, so that ties are frequent. */
     private static float[][] vectors(Random random, int count) {
         return Stream.generate(() -> {
             var vector = new float[DIMENSION];

@@ -41,14 +41,14 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that a test writes to as one client, with short words for the entries. */
+/** Wraps an engine for tests, with a helper method for each entry type. */
 public final class TestEngine implements AutoCloseable {
 
     public static final Epoch EPOCH = new Epoch(1);
     private static final String DATABASE = "db";
 
     static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // of every test of an engine: ten seconds are few where the machine may stand still for five
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // applies to all engine tests; the default 10 s is too short on machines that can stall for 5 s
     }
 
     private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
@@ -64,17 +64,17 @@ public final class TestEngine implements AutoCloseable {
         this(settings, FoldObserver.NONE);
     }
 
-    /** @param folds told of folds in the background */
+    /** Opens an engine with an observer of background flushes. */
     public TestEngine(EngineSettings settings, FoldObserver folds) {
         this(settings, LogSettings.DEFAULT, folds);
     }
 
-    /** @param log other sizes than the shipped ones */
+    /** Opens an engine with non-default log settings. */
     public TestEngine(EngineSettings settings, LogSettings log, FoldObserver folds) {
         this(settings, log, folds, DiskSpace.of(settings.directory()));
     }
 
-    /** @param disk how full it seems */
+    /** Opens an engine with a custom source of free disk space. */
     public TestEngine(EngineSettings settings, LogSettings log, FoldObserver folds, DiskSpace disk) {
         this(() -> Engine.open(settings, log, folds, disk));
     }
@@ -90,7 +90,7 @@ public final class TestEngine implements AutoCloseable {
         clock.observe(engine.largestStamp());
     }
 
-    /** An engine whose log has other sizes than the shipped ones. */
+    /** Opens a bare engine with non-default log settings. */
     public static Engine open(EngineSettings settings, LogSettings log) {
         return Engine.open(settings, log, FoldObserver.NONE);
     }
@@ -108,7 +108,11 @@ public final class TestEngine implements AutoCloseable {
         return engine.submit(EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
     }
 
-    /** @throws LynseException when it is refused or fails */
+    /**
+     * Submits an entry and waits for its result.
+     *
+     * @throws LynseException if the entry is rejected or fails
+     */
     public Applied.Result apply(EntryType type, MessageLite message) {
         try {
             Applied.Result result = send(type, message).join().result();
@@ -124,7 +128,11 @@ public final class TestEngine implements AutoCloseable {
         apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(name).build());
     }
 
-    /** @param below as when the drop was decided */
+    /**
+     * Drops the collections of a database whose ids are below a bound.
+     *
+     * @param below the next collection id at the time the drop was decided
+     */
     public void dropDatabase(String name, long below) {
         apply(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(name).setCollectionsBelow(below).build());
     }

@@ -27,7 +27,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
 
-/** A copy by files breaks off, is damaged on its way, or cannot be given at all: never is half of one taken for whole. */
+/** Tests snapshot transfers that are interrupted, corrupted in transit or rejected by the source. A partial snapshot must never be installed. */
 class TroubledFileCopyIT extends GiverAndTaker {
 
     @Test
@@ -48,7 +48,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
             }
         }
         reopened();
-        giver.upsert(graph, Ids.of(1), rows(1)); // another checkpoint, which shares most files with the first
+        giver.upsert(graph, Ids.of(1), rows(1)); // causes a new checkpoint, which shares most files with the first
         try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
             copy.begin(given.list());
             long here = copy.bytesDone();
@@ -105,7 +105,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
         }
     }
 
-    /** All checksums are right, and the files do not fit together. */
+    /** Every checksum is valid, but the files do not match the manifest's LSN. */
     @Test
     void filesOfTwoCheckpointsAreRefused() {
         try (GivenCheckpoint old = giver.engine().storage().give(taker.nodeId())) {
@@ -123,7 +123,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
     void aTakerThatGivesUpKeepsItsOwnCopy() {
         FileCopies.replace(giver.engine(), taker);
         try (GivenCheckpoint given = giver.engine().storage().give(taker.nodeId()); IncomingCopy copy = taker.storage().incoming()) {
-            assertThatThrownBy(taker.storage()::incoming).as("never two copies into one directory")
+            assertThatThrownBy(taker.storage()::incoming).as("only one transfer at a time per directory")
                     .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.Conflict.class));
             copy.begin(given.list());
             FileCopies.fetch(given, copy, 100_000);
@@ -184,7 +184,7 @@ class TroubledFileCopyIT extends GiverAndTaker {
         }
         Path incoming = temporary.resolve("taker/incoming");
         reopened();
-        assertThat(incoming).as("somebody may go on with it").exists();
+        assertThat(incoming).as("a recent transfer may be resumed").exists();
         try (var all = Files.walk(incoming)) {
             for (Path path : all.toList()) Files.setLastModifiedTime(path, FileTime.from(Instant.now().minus(Duration.ofHours(30))));
         }

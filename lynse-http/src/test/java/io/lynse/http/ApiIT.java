@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** What the endpoints answer, over Tomcat, with a service in memory behind them. */
+/** Tests the responses of the routes on a real Tomcat, backed by an in-memory service. */
 class ApiIT {
 
     private static final String C = "\"database_name\":\"d\",\"collection_name\":\"c\"";
@@ -203,7 +203,7 @@ class ApiIT {
         assertThat(walked.get("profile").get("scanned_vectors").isNull()).isTrue();
     }
 
-    /** Here a condition is the name of a field that a row must have. */
+    /** In the in-memory service, a condition is the name of a field that a row must have. */
     @Test
     void everyReadThatTakesAConditionHandsItOn() {
         add("[1,2,3]", "[[1,0],[0.5,0],[0.1,0]]", ",\"fields\":[{\"a\":1},{\"b\":1},{\"b\":2}]");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server with a key: open paths are open, everything else wants it, known or not. */
+/** Tests a server with an API key. Only the public paths are exempt. All other paths require the key, even unknown ones. */
 class ApiKeyIT {
 
     private static final String C = "{\"database_name\":\"d\",\"collection_name\":\"c\"}";

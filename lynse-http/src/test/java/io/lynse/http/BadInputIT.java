@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every kind of bad input: a clear 4xx that names the field, and nothing written. */
+/** Tests that each kind of invalid input gets a clear 4xx that names the field, and writes nothing. */
 class BadInputIT {
 
     private static final String C = "\"database_name\":\"d\",\"collection_name\":\"c\"";
@@ -105,7 +105,7 @@ class BadInputIT {
 
             arguments("/query", "{" + C + ",\"filter_ids\":[1,55]}", 400, "external id 55 does not exist"),
             arguments("/query", "{" + C + ",\"where\":[]}", 400, "expected a string"),
-            arguments("/query", "{" + C + ",\"where\":\"" + "a".repeat(262_145) + "\"}", 400, "where has 262145 characters, at most 262144 are taken"),
+            arguments("/query", "{" + C + ",\"where\":\"" + "a".repeat(262_145) + "\"}", 400, "where has 262145 characters, but the limit is 262144"),
             arguments("/query_vectors", "{" + C + ",\"where\":\"\\ud800\"}", 400, "where must be valid Unicode"),
             arguments("/query_vectors", "{" + C + ",\"filter_ids\":[1,1,1,1,1]}", 400, "filter_ids 5 exceeds server max_batch_vectors 4"),
             arguments("/read_by_only_id", "{" + C + "}", 400, "missing field `id`"),
@@ -182,7 +182,7 @@ class BadInputIT {
             .map(entry -> arguments("/" + entry.split(":")[0], entry.split(":")[1])).toList();
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("UNBUILT")
+    @FieldSource("UNSUPPORTED")
     void namesTheFeatureThatIsNotBuiltYet(String path, String feature) {
         refused(() -> server.json(path, "{" + C + "}"), 400, "not supported yet: " + feature);
     }
@@ -258,7 +258,7 @@ class BadInputIT {
         HttpResponse<byte[]> send();
     }
 
-    /** A refusal shows no stack trace and leaves what is stored as it was. */
+    /** Asserts that the call is rejected without a stack trace and leaves the stored data unchanged. */
     private static void refused(Call call, int status, String reason) {
         String before = stored();
         HttpResponse<byte[]> answer = call.send();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** The calls that the Python client makes, in its order (wire contract 6), against one node and against a cluster. */
+/** Replays the call sequences of the Python client against a single node and against a cluster. */
 class ClientFlowIT {
 
     private static final String C = "\"database_name\":\"d\",\"collection_name\":\"c\"";
@@ -32,7 +32,7 @@ class ClientFlowIT {
         cluster.close();
     }
 
-    /** VectorDBClient(url).create_collection: list, create, is there one, require it. */
+    /** Makes the calls of {@code VectorDBClient(url).create_collection}. */
     private static JsonNode createCollection(TestServer server) {
         params(server.get("/list_databases"));
         server.params("/create_database", "{\"database_name\":\"d\",\"drop_if_exists\":true}");
@@ -41,7 +41,7 @@ class ClientFlowIT {
                 "{" + C + ",\"dim\":2,\"n_threads\":10,\"warm_up\":false,\"drop_if_exists\":false,\"description\":null,\"dtypes\":\"float32\"}");
     }
 
-    /** The first write of a client that made the collection builds its default index. */
+    /** Builds the default index, as the client does on its first write to a collection that it created. */
     private static void armDefaultIndex(TestServer server) {
         assertThat(server.params("/index_mode", "{" + C + "}").get("index_mode").isNull()).isTrue();
         assertThat(server.params("/collection_shape", "{" + C + "}").get("shape").get(0).asInt()).isPositive();

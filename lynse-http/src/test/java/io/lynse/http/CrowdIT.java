@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** More clients at one moment than the server gets to accept: here it accepts one at a time. */
+/** Tests a burst of more connections than the server can accept at once. The test server accepts one at a time. */
 class CrowdIT {
 
-    /** More than Tomcat has the kernel keep by itself, 100, and no more than any kernel keeps. */
+    /** More than Tomcat's default accept backlog of 100, but within the backlog limit of any kernel. */
     private static final int CLIENTS = 120;
     private static final int CONNECT_MILLIS = 10_000;
 
@@ -35,7 +35,7 @@ class CrowdIT {
             for (Socket socket : clients) {
                 socket.getOutputStream().write(REQUEST);
                 assertThat(statusLine(socket)).isEqualTo("HTTP/1.1 200 ");
-                socket.close(); // makes room for the next
+                socket.close(); // lets the server accept the next connection
             }
         } finally {
             for (Socket socket : clients) socket.close();

@@ -36,15 +36,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients are told when the service behind the API fails, is busy, or the client itself goes away. */
+/** Tests the responses when the service behind the API fails or is overloaded, or the client disconnects. */
 class FailureIT {
 
     private static final String ADD = "{\"database_name\":\"d\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1,0]]}";
 
-    /** What the next write or read throws; null: it succeeds. */
+    /** The exception that writes and reads throw, or null if they succeed. */
     private static final AtomicReference<@Nullable RuntimeException> FAILURE = new AtomicReference<>();
     private static final AtomicInteger WRITES = new AtomicInteger();
-    /** Writes wait for it. */
+    /** Writes block until this latch opens. */
     private static final AtomicReference<CountDownLatch> GATE = new AtomicReference<>(new CountDownLatch(0));
 
     private static TestServer server;
@@ -121,7 +121,7 @@ class FailureIT {
         assertThat(text(answer)).doesNotContain("secret").doesNotContain("Exception");
     }
 
-    /** It was taken for a body that broke off once: a 400. */
+    /** An I/O error in the service must not be mistaken for a truncated request body, which would be a 400. */
     @Test
     void aDiskThatCannotBeReadIsNoFaultOfTheCaller() {
         FAILURE.set(new UncheckedIOException(new IOException("Input/output error")));
@@ -137,14 +137,14 @@ class FailureIT {
                 out.write(head.getBytes(StandardCharsets.US_ASCII));
                 out.flush();
                 socket.shutdownOutput();
-                while (socket.getInputStream().read() >= 0) {} // until the server has given up on it
+                while (socket.getInputStream().read() >= 0) {} // read until the server closes the connection
             }
         }
         assertThat(WRITES).hasValue(0);
         assertThat(server.params("/collection_shape", "{\"database_name\":\"d\",\"collection_name\":\"c\"}").get("shape").toString()).isEqualTo("[0,2]");
     }
 
-    /** 200 KB of vectors are kept on the heap, 2 MB outside. */
+    /** A body of 200 KB is kept on the heap, and one of 2 MB off-heap. */
     @ParameterizedTest
     @ValueSource(ints = {25_000, 75_000})
     void aLargeBodyMoreThanTheBudgetHoldsIsA429AndFitsLater(int rows) throws Exception {
@@ -155,7 +155,7 @@ class FailureIT {
         GATE.set(gate);
         try (var threads = java.util.concurrent.Executors.newVirtualThreadPerTaskExecutor()) {
             var first = threads.submit(() -> server.binary(path, large));
-            Awaitility.await().until(() -> WRITES.get() == 1); // its body is held while it waits
+            Awaitility.await().until(() -> WRITES.get() == 1); // the first request holds its body while it is blocked
             HttpResponse<byte[]> second = server.binary(path, large);
             assertThat(second.statusCode()).isEqualTo(429);
             assertThat(second.headers().firstValue("retry-after")).hasValue("1");
@@ -167,7 +167,7 @@ class FailureIT {
             gate.countDown();
         }
         assertThat(WRITES).hasValue(1);
-        // An answer may be there a moment before what it was made of is given back.
+        // A response can arrive just before its request's memory is released.
         Awaitility.await().until(() -> server.binary(path, large).statusCode() == 200);
         awaitNothingHeld();
     }
@@ -202,7 +202,7 @@ class FailureIT {
         assertThat(text(answer)).startsWith("The response is too large");
     }
 
-    /** Each is far more on the heap than on the wire. */
+    /** Each body takes far more memory on the heap than on the wire. */
     @ParameterizedTest
     @ValueSource(strings = {"{\"database_name\":\"d\",\"collection_name\":\"c\",\"ids\":[%s]}", "{\"database_name\":\"d\",\"collection_name\":\"c\",\"ids\":[1],\"more\":[%s]}"})
     void jsonThatWouldFillTheHeapIsRefusedWhileItIsRead(String body) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The header on every route that writes rows: how it is checked, what a repeat gets, and what another request under a used key gets. */
+/** Tests the {@code Idempotency-Key} header on the routes that write rows: its validation, retries, and reuse of a key for another request. */
 class IdempotencyKeyIT {
 
     private static final String C = "\"database_name\":\"d\",\"collection_name\":\"c\"";
@@ -45,7 +45,7 @@ class IdempotencyKeyIT {
         String add = "{" + C + ",\"ids\":[7],\"vectors\":[[1]]}";
         byte[] first = ok(json("/add", add, "k"));
         assertThat(ok(json("/add", add, "k"))).isEqualTo(first);
-        assertThat(json("/add", add, "l").statusCode()).as("another key, so another request").isEqualTo(400);
+        assertThat(json("/add", add, "l").statusCode()).as("a different key makes it a new request").isEqualTo(400);
         assertThat(rows()).isEqualTo(1);
     }
 
@@ -81,7 +81,7 @@ class IdempotencyKeyIT {
         ok(json("/add", "{" + C + ",\"ids\":[7],\"vectors\":[[1]]}", "k"));
         ok(json("/delete", "{" + C + ",\"ids\":[7]}", "d"));
         ok(json("/restore", "{" + C + ",\"ids\":[7]}", "r"));
-        ok(json("/delete", "{" + C + ",\"ids\":[7]}", "d")); // late: it does not undo the restore
+        ok(json("/delete", "{" + C + ",\"ids\":[7]}", "d")); // a delayed retry must not undo the restore
         assertThat(server.params("/list_deleted_ids", "{" + C + "}").get("ids")).isEmpty();
     }
 

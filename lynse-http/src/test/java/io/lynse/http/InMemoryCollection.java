@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One collection of {@link InMemoryDatabases}: rows by id, in the order of their first insert. */
+/** One collection of {@link InMemoryDatabases}. Stores rows by id, in order of first insertion. */
 final class InMemoryCollection {
 
     private record Row(RowId id, float[] vector, Fields fields, boolean deleted) {}
@@ -137,7 +137,7 @@ final class InMemoryCollection {
         return new Hits(Ids.of(hits.stream().map(Row::id).toList()), scores, options.withFields() ? fields(hits) : FieldBlock.NONE);
     }
 
-    /** Real conditions are the engine's: here a name alone means that there is such a field. */
+    /** Evaluates a simplified filter: the condition is a field name, and it matches rows that have that field. */
     private static boolean has(Row row, Condition name) {
         return row.fields() != null && row.fields().toMap().containsKey(name.text());
     }
@@ -160,7 +160,7 @@ final class InMemoryCollection {
             case IP -> dot;
             case L2 -> squares;
             case COSINE -> aa == 0 || bb == 0 ? 1 : 1 - dot / Math.sqrt(aa * bb);
-            default -> throw new UnsupportedOperationException("this fake knows no " + metric);
+            default -> throw new UnsupportedOperationException("unsupported metric in this fake: " + metric);
         };
     }
 }

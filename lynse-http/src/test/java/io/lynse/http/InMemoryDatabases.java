@@ -44,23 +44,27 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     private final Map<String, TreeMap<String, InMemoryCollection>> databases = new TreeMap<>();
     private record Keyed(long digest, Ids ids) {}
 
-    private final Map<List<Object>, Keyed> keyed = new HashMap<>(); // by collection id and key
+    private final Map<List<Object>, Keyed> keyed = new HashMap<>(); // keyed by collection id and idempotency key
     private final boolean cluster;
     private long collectionIds;
     private @Nullable String doubt;
     private @Nullable Reading asked;
 
-    /** @param cluster whether configurations carry {@code integer_id_routing} */
+    /**
+     * Creates an empty instance.
+     *
+     * @param cluster whether to behave like a coordinator, whose collection configurations include {@code integer_id_routing}
+     */
     public InMemoryDatabases(boolean cluster) {
         this.cluster = cluster;
     }
 
-    /** From now on no answer is confirmed; null: each is. */
+    /** Marks all later reads as unconfirmed with the given reason. A null reason makes them confirmed again. */
     synchronized void doubt(@Nullable String why) {
         doubt = why;
     }
 
-    /** How the last read was to be. */
+    /** Returns the options of the last read. */
     synchronized @Nullable Reading asked() {
         return asked;
     }

@@ -20,14 +20,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** How fresh an answer must be and who may give it, on every route that reads: as parameter, as field, and what is told of it. */
+/** Tests {@code consistency} and {@code read_from} on every read route, as query parameters and as body fields, and the header that marks an unconfirmed read. */
 class ReadOptionsIT {
 
     private static final String HEADER = "x-lynse-unconfirmed";
     private static final String C = "\"database_name\":\"d\",\"collection_name\":\"c\"";
     private static final String Q = "database_name=d&collection_name=c";
 
-    /** Path, and the body's fields. */
+    /** Each case is a path and the fields of its request body. */
     static final List<Arguments> JSON = List.of(
             arguments("/search", "\"vector\":[1]"),
             arguments("/batch_search", "\"vectors\":[[1]]"),
@@ -110,9 +110,9 @@ class ReadOptionsIT {
     }
 
     private static void assertTold(Request request) {
-        DATABASES.doubt("nobody could confirm it");
+        DATABASES.doubt("read could not be confirmed");
         try {
-            assertThat(request.send().headers().firstValue(HEADER)).hasValue("nobody could confirm it");
+            assertThat(request.send().headers().firstValue(HEADER)).hasValue("read could not be confirmed");
         } finally {
             DATABASES.doubt(null);
         }

@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Import;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The HTTP API over a real Tomcat on a free port of loopback, with {@link InMemoryDatabases} behind it. */
+/** Serves the HTTP API from a real Tomcat on a free loopback port, usually backed by {@link InMemoryDatabases}. */
 public final class TestServer implements AutoCloseable {
 
     private final ConfigurableApplicationContext context;
@@ -36,7 +36,11 @@ public final class TestServer implements AutoCloseable {
     @Import(HttpApi.class)
     static class App {}
 
-    /** @param settings besides those every server has */
+    /**
+     * Starts the server.
+     *
+     * @param settings Spring properties that are added to the defaults
+     */
     public TestServer(InMemoryDatabases databases, Map<String, Object> settings) {
         this(new Backend(databases, databases, databases, databases, databases), databases.cluster(), settings);
     }
@@ -78,7 +82,7 @@ public final class TestServer implements AutoCloseable {
         return send(HttpRequest.newBuilder(uri(path)).header("content-type", "application/octet-stream").POST(BodyPublishers.ofByteArray(body)).build());
     }
 
-    /** The {@code params} of a successful answer. */
+    /** Posts JSON, asserts success and returns the {@code params} of the response. */
     public JsonNode params(String path, String body) {
         return params(json(path, body));
     }
@@ -103,7 +107,7 @@ public final class TestServer implements AutoCloseable {
         try {
             return client.send(request, BodyHandlers.ofByteArray());
         } catch (IOException failed) {
-            throw new AssertionError("no answer to " + request, failed);
+            throw new AssertionError("no response to " + request, failed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new AssertionError(interrupted);

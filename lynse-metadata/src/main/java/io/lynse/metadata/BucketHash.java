@@ -11,10 +11,8 @@ import java.util.Arrays;
 import org.bouncycastle.crypto.digests.Blake2bDigest;
 
 /**
- * The bucket of a row (wire contract 9.1): BLAKE2b with an 8-byte digest over {@code DB/COLL/int:N} or {@code DB/COLL/str:TEXT},
- * read as an unsigned little-endian number, modulo the bucket count. Every integer id routes by the same key, generated or not.
- *
- * <p>One instance serves one collection on one thread: it keeps its digest and its buffer, so a row costs no garbage.
+ * Computes the bucket of a row. The bucket is the 8-byte BLAKE2b digest of {@code DB/COLL/int:N} or {@code DB/COLL/str:TEXT}, read as an unsigned little-endian number, modulo the bucket count. Generated and client-supplied integer ids use the same key.
+ * <p>An instance serves one collection and is not thread-safe. It reuses its digest and buffers to avoid allocations per row.
  */
 public final class BucketHash {
 
@@ -35,7 +33,7 @@ public final class BucketHash {
         this.bucketCount = bucketCount;
     }
 
-    /** @return 0 to bucketCount - 1 */
+    /** Returns the bucket of an id, from 0 to {@code bucketCount - 1}. */
     public int bucketOf(RowId id) {
         return switch (id) {
             case RowId.IntId(long value) -> bucketOf(value);
@@ -48,7 +46,7 @@ public final class BucketHash {
         };
     }
 
-    /** @param id at least 0 */
+    /** Returns the bucket of a non-negative integer id. */
     public int bucketOf(long id) {
         digest.update(intPrefix, 0, intPrefix.length);
         int at = digits.length;
@@ -61,7 +59,7 @@ public final class BucketHash {
         return bucket();
     }
 
-    /** The bucket of every row, in row order. */
+    /** Returns the bucket of every row, in row order. */
     public int[] bucketsOf(Ids ids) {
         var buckets = new int[ids.size()];
         if (ids.allInts()) Arrays.setAll(buckets, row -> bucketOf(ids.intAt(row)));
@@ -70,11 +68,11 @@ public final class BucketHash {
     }
 
     private int bucket() {
-        digest.doFinal(out, 0); // leaves the digest as new
+        digest.doFinal(out, 0); // also resets the digest
         return (int) Long.remainderUnsigned((long) LITTLE_ENDIAN_LONG.get(out, 0), bucketCount);
     }
 
-    /** The hash itself, of any text. */
+    /** Returns the 64-bit hash of any string. */
     static long hash(String text) {
         var digest = new Blake2bDigest(DIGEST_BYTES * Byte.SIZE);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

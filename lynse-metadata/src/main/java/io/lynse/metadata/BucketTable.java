@@ -6,10 +6,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/**
- * Which shard group keeps each bucket of one collection. Two bytes a bucket: thousands of collections with 4,096 buckets each
- * must fit into one image. Immutable.
- */
+/** The immutable routing table of one collection, which assigns each bucket to a shard group. It uses two bytes per bucket, because thousands of collections with 4,096 buckets each must fit into one image. */
 public final class BucketTable {
 
     private static final int GROUPS_MAX = Short.MAX_VALUE;
@@ -22,18 +19,22 @@ public final class BucketTable {
         this.owners = owners;
     }
 
-    /** Bucket i belongs to group i modulo the number of groups. */
+    /** Returns a table that assigns bucket i to group i modulo the number of groups. */
     public static BucketTable striped(List<ShardGroupId> groups, int bucketCount) {
-        if (groups.isEmpty() || groups.size() > GROUPS_MAX) throw new IllegalArgumentException("not a number of groups: " + groups.size());
+        if (groups.isEmpty() || groups.size() > GROUPS_MAX) throw new IllegalArgumentException("invalid number of shard groups: " + groups.size());
         if (bucketCount < 1) throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
         var owners = new short[bucketCount];
         for (int bucket = 0; bucket < bucketCount; bucket++) owners[bucket] = (short) (bucket % groups.size());
         return new BucketTable(List.copyOf(groups), owners);
     }
 
-    /** @param groupOfBucket one group per bucket */
+    /**
+     * Returns a table with the given assignment.
+     *
+     * @param groupOfBucket one group per bucket
+     */
     public static BucketTable of(List<ShardGroupId> groupOfBucket) {
-        if (groupOfBucket.isEmpty()) throw new IllegalArgumentException("a bucket table has at least one bucket");
+        if (groupOfBucket.isEmpty()) throw new IllegalArgumentException("a bucket table must have at least one bucket");
         var numbers = new LinkedHashMap<ShardGroupId, Short>();
         var owners = new short[groupOfBucket.size()];
         for (int bucket = 0; bucket < owners.length; bucket++) {
@@ -46,7 +47,7 @@ public final class BucketTable {
         return owners.length;
     }
 
-    /** Every group that keeps a bucket here, in the order of first appearance. */
+    /** Returns the groups that own a bucket, in order of first appearance. */
     public List<ShardGroupId> groups() {
         return groups;
     }
@@ -55,12 +56,12 @@ public final class BucketTable {
         return groups.get(owners[bucket]);
     }
 
-    /** Position in {@link #groups} of the bucket's group. */
+    /** Returns the index of the bucket's group in {@link #groups}. */
     public int groupNumberOf(int bucket) {
         return owners[bucket];
     }
 
-    /** The names bucket by bucket, as documents show them. A view. */
+    /** Returns a view of the group name of each bucket, as JSON documents show it. */
     public List<String> names() {
         return new AbstractList<>() {
             @Override

@@ -17,17 +17,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the cluster knows of itself at one moment. Immutable; the next one comes from {@link #apply}.
+ * An immutable snapshot of the cluster metadata. {@link #apply} returns the next one.
  *
- * @param metaEpoch        raised by one with every record but those about coordinators; images of one cluster are ordered by it
- * @param bucketCount      of collections declared from now on
- * @param durability       on how many disks a write is before it is acknowledged
- * @param databases        sorted
- * @param collections      by name
- * @param groups           by name, in the order of the configuration, which is the order of buckets
- * @param nextCollectionId ids are never used twice, so no row of a dropped collection can reappear
- * @param lease            who leads the coordinators
- * @param coordinators     in the order in which they came
+ * @param metaEpoch the version that orders the images of a cluster; every record increments it, except those about coordinators and the lease
+ * @param bucketCount the number of buckets of new collections
+ * @param durability the conditions for acknowledging a write
+ * @param databases the database names, sorted
+ * @param collections the collections by full name
+ * @param groups the shard groups in configuration order, which is also the order in which buckets are assigned
+ * @param nextCollectionId the next free collection id; ids are never reused, so rows of a dropped collection cannot reappear
+ * @param lease the coordinator lease
+ * @param coordinators the coordinators, in order of first announcement
  */
 public record ClusterImage(
         String clusterId,
@@ -41,11 +41,11 @@ public record ClusterImage(
         LeaseImage lease,
         Map<LeaseImage.Holder, CoordinatorImage> coordinators) {
 
-    /** More than a lost history can be ahead of the copy that is left of it. */
+    /** Recovery advances counters by this amount. It exceeds any distance between the lost history and the surviving image. */
     private static final long RECOVERY_GAP = 1_000_000;
 
     public ClusterImage {
-        if (groups.isEmpty()) throw new IllegalArgumentException("a cluster has at least one shard group");
+        if (groups.isEmpty()) throw new IllegalArgumentException("a cluster must have at least one shard group");
         if (bucketCount < 1) throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
         databases = Collections.unmodifiableNavigableSet(new TreeSet<>(databases));
         collections = Collections.unmodifiableNavigableMap(new TreeMap<>(collections));
@@ -53,22 +53,19 @@ public record ClusterImage(
         coordinators = Collections.unmodifiableMap(new LinkedHashMap<>(coordinators));
     }
 
-    /** A cluster that holds nothing yet. */
+    /** Returns the image of a new, empty cluster. */
     public static ClusterImage initial(String clusterId, int bucketCount, Durability durability, List<ShardGroupImage> groups) {
         var byName = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         groups.forEach(group -> byName.put(group.id(), group));
         return new ClusterImage(clusterId, 1, bucketCount, durability, new TreeSet<>(), new TreeMap<>(), byName, 1, LeaseImage.NONE, Map.of());
     }
 
-    /**
-     * This image as the beginning of a new history, after its own was lost. It may lack the last changes of that, so nothing that they may
-     * have given out is given out again, and no replica is taken for level.
-     */
+    /** Returns this image as the start of a new history, after the metadata was lost. The image may lack the latest changes. Its counters therefore skip ahead, so that no value is reused, and all replicas are marked stale. */
     public ClusterImage recovered() {
         var distrusted = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         groups.forEach((id, group) -> distrusted.put(id, new ShardGroupImage(id, group.primary(), group.epoch(), group.version() + RECOVERY_GAP,
                 group.replicas().stream().map(replica -> new ReplicaImage(replica.member(), ReplicaState.STALE)).toList(), group.floor())));
-        // Where no coordinator ever took the lease, none needs it.
+        // If no coordinator ever took the lease, the recovered cluster needs none either.
         var nobody = lease.epoch().equals(LeaseEpoch.NONE) ? LeaseImage.NONE : new LeaseImage(new LeaseEpoch(lease.epoch().value() + RECOVERY_GAP), null, 0);
         return new ClusterImage(
                 clusterId, metaEpoch + RECOVERY_GAP, bucketCount, durability, databases, collections, distrusted,
@@ -83,19 +80,23 @@ public record ClusterImage(
         return collections.values().stream().filter(collection -> collection.id().equals(id)).findFirst();
     }
 
-    /** Those of one database, by name. */
+    /** Returns the collections of a database, sorted by name. */
     public List<CollectionImage> collectionsOf(String database) {
         return collections.values().stream().filter(collection -> collection.name().database().equals(database)).toList();
     }
 
-    /** @throws IllegalArgumentException if there is no such group: a bucket table named one that was never declared */
+    /**
+     * Returns a shard group.
+     *
+     * @throws IllegalArgumentException if the group does not exist, which means that a bucket table is inconsistent
+     */
     public ShardGroupImage group(ShardGroupId id) {
         ShardGroupImage group = groups.get(id);
         if (group == null) throw new IllegalArgumentException("no shard group " + id);
         return group;
     }
 
-    /** The state after one record. Total: what a record says has been decided. */
+    /** Returns the image after applying a record. This never fails, because the record has already been validated. */
     public ClusterImage apply(MetadataRecord record) {
         return switch (record) {
             case MetadataRecord.DatabaseCreated(String database) -> withDatabases(changed(databases, set -> set.add(database)), collections);
@@ -127,7 +128,7 @@ public record ClusterImage(
             }
             case MetadataRecord.ReplicasChanged(ShardGroupId group, var replicas) -> with(group, old -> old.withReplicas(replicas));
             case MetadataRecord.MinActiveMembersSet(int least) -> {
-                // Whoever asked by the minimum before to have a replica marked stale has to look again: each group gets another version.
+                // Increment every group's version, so that a MarkStale proposed under the old minimum is rejected and must be decided again.
                 var settled = new LinkedHashMap<>(groups);
                 settled.replaceAll((_, group) -> group.withReplicas(group.replicas()));
                 yield new ClusterImage(
@@ -143,7 +144,7 @@ public record ClusterImage(
             case MetadataRecord.LeaseChanged(LeaseImage next) -> with(next, coordinators);
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) -> {
                 var more = new LinkedHashMap<>(coordinators);
-                more.put(announced.process(), announced); // keeps the place of one that is there
+                more.put(announced.process(), announced); // a known coordinator keeps its position
                 yield with(lease, more);
             }
             case MetadataRecord.CoordinatorRetired(LeaseImage.Holder process) -> {

@@ -8,12 +8,12 @@ import io.lynse.model.IndexMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A declared collection.
+ * A collection as the metadata records it.
  *
- * @param dimension       0 until the first insert
- * @param indexMode       the wanted index; null: none
- * @param indexParameters a JSON object, in the client's own terms
- * @param nextId          the first integer id that no block has given out
+ * @param dimension the vector dimension, or 0 until the first insert
+ * @param indexMode the requested index, or null if there is none
+ * @param indexParameters the index parameters as a JSON object, with the client's names
+ * @param nextId the first integer id that has not been allocated
  */
 public record CollectionImage(
         CollectionId id,

@@ -11,68 +11,73 @@ import io.lynse.model.ShardGroupId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All that can be asked of the cluster's metadata. What must hold for a command to be accepted stands in {@link Decision#decide}. */
+/** A request to change the cluster metadata. {@link Decision#decide} defines when each command is accepted. */
 public sealed interface Command {
 
-    /** One that exists stays as it is. */
+    /** Creates a database. Has no effect if it exists. */
     record CreateDatabase(String database) implements Command {}
 
-    /** Drops it with its collections; one that does not exist is no error. */
+    /** Drops a database and its collections. Has no effect if it does not exist. */
     record DropDatabase(String database) implements Command {}
 
-    /** @param indexMode the index wanted from the start; null: none */
+    /**
+     * Creates a collection.
+     *
+     * @param indexMode the initial index, or null for none
+     */
     record DeclareCollection(CollectionName name, CollectionSpec spec, @Nullable IndexMode indexMode) implements Command {}
 
-    /** One that does not exist is no error. */
+    /** Drops a collection. Has no effect if it does not exist. */
     record DropCollection(CollectionName name) implements Command {}
 
-    /** Fixes the dimension of a collection that has none, before any group is written; refused if it has another. */
+    /** Sets the dimension of a collection before its first write to any group. Rejected if the collection has a different dimension. */
     record FixDimension(CollectionId collection, int dimension) implements Command {}
 
-    /** @param mode null removes the index */
+    /**
+     * Sets the index of a collection.
+     *
+     * @param mode the index mode, or null to remove the index
+     */
     record SetIndex(CollectionId collection, @Nullable IndexMode mode, String parameters) implements Command {}
 
     record UpdateDescription(CollectionId collection, String description) implements Command {}
 
-    /** Takes {@code count} integer ids for good, none below {@code atLeast}. */
+    /** Permanently allocates {@code count} integer ids, none below {@code atLeast}. */
     record AllocateIds(CollectionId collection, long count, long atLeast) implements Command {}
 
-    /**
-     * A further shard group, of nodes that hold nothing: collections declared from now on use it, those that are there keep their tables. One that
-     * exists with the same members, in whatever roles by now, is no error.
-     */
+    /** Adds a shard group of empty nodes. New collections use it, and existing collections keep their routing tables. Has no effect if the group exists with the same members, whatever their current roles. */
     record AddGroup(ShardGroupId group, String primary, List<String> replicas) implements Command {
         public AddGroup {
             replicas = List.copyOf(replicas);
         }
     }
 
-    /** A further member of a group, stale until its primary found it level. One that is there already is no error. */
+    /** Adds a replica, which is stale until the primary reports that it has caught up. Has no effect if it is already a member. */
     record AddReplica(ShardGroupId group, String uri) implements Command {}
 
-    /** Takes a replica out of its group, for good. One that is not there is no error. */
+    /** Permanently removes a replica from its group. Has no effect if it is not a member. */
     record RemoveReplica(ShardGroupId group, String uri) implements Command {}
 
     /**
-     * A member's node has another address from now on, with the same disk. Who moves there from the same place again is no error.
+     * Changes the address of a member that keeps its disk. Repeating a completed move is not an error.
      *
-     * @param member as it is known
-     * @param uri    its new address
-     * @param expected as {@link Promote}, for a primary: it leads from there in a new epoch
+     * @param member the member as currently recorded
+     * @param uri the new address
+     * @param expected as in {@link Promote}; a moved primary starts a new epoch
      */
     record MoveMember(ShardGroupId group, MemberImage member, String uri, Epoch expected, Epoch seen) implements Command {}
 
-    /** How many members of a group, its primary counted, must be active from now on for it to take writes. In all groups. */
+    /** Sets, for all groups, the minimum number of in-sync members needed to accept writes. The count includes the primary. */
     record SetMinActiveMembers(int minActiveMembers) implements Command {}
 
-    /** Ties an address to the node first seen there. */
+    /** Binds a member's address to the node id first seen there. */
     record BindNode(ShardGroupId group, String uri, NodeId node) implements Command {}
 
     /**
-     * Makes an active member the primary of a new epoch.
+     * Makes an in-sync member the primary of a new epoch.
      *
-     * @param expected the epoch that the proposer decided on; another one refuses
-     * @param seen     the highest epoch the candidate has seen, which the new one must exceed
+     * @param expected the epoch on which the decision was based; the command is rejected if the group is in another epoch
+     * @param seen the highest epoch that the candidate has seen, which the new epoch must exceed
      * @param committed the candidate's committed LSN, which raises the group's floor
      */
     record Promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, Lsn committed) implements Command {
@@ -82,25 +87,17 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * A planned {@link Promote}: the old primary has handed over, has every acknowledged write, and stays active.
-     */
+    /** A planned {@link Promote}. The old primary has handed over and has every acknowledged write, so it stays in sync. */
     record SwitchOver(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) implements Command {}
 
-    /**
-     * An operator's promotion of a member that is not active. Acknowledged writes may be lost; every other member becomes stale.
-     */
+    /** An operator's promotion of a member that is not in sync. Acknowledged writes may be lost. All other members become stale. */
     record ForcePromote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) implements Command {}
 
-    /**
-     * The primary of {@code epoch} has counted a level replica in. Accepted only on the version of the group that the primary
-     * read last, so of two commands on their way one at most takes effect, and a late one none (rule 2 of the specification).
-     */
+    /** The primary of {@code epoch} has added a caught-up replica to its in-sync set. The command is accepted only if the group still has the given version. At most one of two concurrent commands takes effect, and a delayed command never does (rule 2 in docs/internals/replication-model.md). */
     record MarkActive(ShardGroupId group, MemberImage member, Epoch epoch, long version) implements Command {}
 
     /**
-     * The primary of {@code epoch} asks to stop waiting for a member; as {@link MarkActive}. Raises the version even if
-     * the member is not active.
+     * The primary of {@code epoch} asks to remove a member from the in-sync set. The version is checked as for {@link MarkActive}, and incremented even if the member is already stale.
      *
      * @param committed the primary's committed LSN, which raises the group's floor
      */
@@ -111,24 +108,28 @@ public sealed interface Command {
         }
     }
 
-    /** Takes the lease from whoever was last seen to hold it, by both what was seen: the epoch alone would take a renewed one. */
+    /** Takes over the lease if its epoch and renewal count are still as observed. Checking only the epoch could take over a lease that was just renewed. */
     record AcquireLease(LeaseImage.Holder holder, LeaseEpoch seen, long renewalsSeen) implements Command {}
 
     record RenewLease(LeaseImage.Holder holder, LeaseEpoch epoch) implements Command {}
 
-    /** Gives the lease back, so that the next one need not wait. */
+    /** Releases the lease, so that the next coordinator need not wait for it to expire. */
     record ReleaseLease(LeaseImage.Holder holder, LeaseEpoch epoch) implements Command {}
 
-    /** A coordinator is there, and goes on being there. The first time it takes its place behind those that are there already. */
+    /** A coordinator's periodic heartbeat. The first announcement adds the coordinator at the end of the list. */
     record AnnounceCoordinator(LeaseImage.Holder process, String uri) implements Command {}
 
-    /** It has stopped, or was silent for long. @param announcements of it that were seen: one that has spoken since stays */
+    /**
+     * Removes a coordinator that has stopped or has been unresponsive for a long time.
+     *
+     * @param announcements the observed announcement count; the command is rejected if the coordinator has announced itself since
+     */
     record RetireCoordinator(LeaseImage.Holder process, long announcements) implements Command {}
 
-    /** A command of the leading coordinator. Refused when the lease has changed hands since it was decided. */
+    /** A command of the leading coordinator, fenced by its lease epoch. Rejected if the lease has changed hands since. */
     record Led(LeaseEpoch lease, Command command) implements Command {
         public Led {
-            if (command instanceof Led) throw new IllegalArgumentException("a command is led once");
+            if (command instanceof Led) throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
         }
     }
 }

@@ -1,15 +1,14 @@
 package io.lynse.metadata;
 
 /**
- * A coordinator that has announced itself. There is no time in here: others count from when they saw {@code announcements} grow, each on its
- * own monotonic clock.
+ * A coordinator that has announced itself. The record has no timestamp. Each observer measures, on its own monotonic clock, the time since it saw {@code announcements} increase.
  *
- * @param process       which of them: a second process with the same id is another one
- * @param uri           where the others and the operator reach it
- * @param announcements so far, from 1
+ * @param process the process identity; two processes with the same coordinator id are distinct
+ * @param uri the address for other coordinators and operators
+ * @param announcements the number of announcements so far, from 1
  */
 public record CoordinatorImage(LeaseImage.Holder process, String uri, long announcements) {
     public CoordinatorImage {
-        if (uri.isBlank()) throw new IllegalArgumentException("a coordinator has an address");
+        if (uri.isBlank()) throw new IllegalArgumentException("a coordinator's address must not be blank");
     }
 }

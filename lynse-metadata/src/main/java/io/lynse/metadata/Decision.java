@@ -13,13 +13,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the metadata answers to a command. Deciding is a function of the image and the command alone: no clock, no random
- * number, no I/O, so every owner comes to the same answer.
- */
+/** The metadata's response to a command. A decision depends only on the image and the command. It uses no clock, randomness or I/O, so every metadata owner reaches the same result. */
 public sealed interface Decision {
 
-    /** @param records what is to be applied, in this order; none: it was so already */
+    /**
+     * The command is accepted.
+     *
+     * @param records the records to apply, in order; empty if the command changes nothing
+     */
     record Accepted(List<MetadataRecord> records) implements Decision {
         public Accepted {
             records = List.copyOf(records);
@@ -28,33 +29,33 @@ public sealed interface Decision {
 
     record Refused(LynseError error) implements Decision {}
 
-    /** Far more than any cluster has; every collection's table names all of them. */
+    /** The maximum number of shard groups. It is far above practical sizes, and bounds the routing tables, which list every group. */
     int GROUPS_MAX = 1024;
 
-    /** A primary waits for each of them before it acknowledges. */
+    /** The maximum number of replicas per group. The primary waits for each of them before it acknowledges a write. */
     int REPLICAS_MAX = 16;
 
-    /** Far more than any cluster has: one that announces itself under ever new names does not fill the image. */
+    /** The maximum number of coordinators. It keeps a coordinator that keeps changing its name from filling the image. */
     int COORDINATORS_MAX = 64;
 
     static Decision decide(ClusterImage image, Command command) {
         LeaseEpoch lease = image.lease().epoch();
         if (command instanceof Command.Led(LeaseEpoch under, Command led)) {
-            if (!under.equals(lease)) return refused(new LynseError.Conflict("lease " + under + " was followed by lease " + lease + ": another coordinator leads"));
+            if (!under.equals(lease)) return refused(new LynseError.Conflict("lease " + under + " was superseded by lease " + lease + ": another coordinator is the leader"));
             return decideUnfenced(image, led);
         }
-        // Where no coordinator ever took the lease, there is one alone and its commands need no fence.
+        // If no coordinator ever took the lease, there is only one coordinator, and its commands need no fencing.
         if (isControl(command) && !lease.equals(LeaseEpoch.NONE)) return refused(new LynseError.Conflict("only the leading coordinator may do this"));
         return decideUnfenced(image, command);
     }
 
-    /** Whether the command is one of the leading coordinator alone. */
+    /** Returns whether only the leading coordinator may issue the command. */
     private static boolean isControl(Command command) {
         return switch (command) {
             case Command.CreateDatabase _, Command.DropDatabase _, Command.DeclareCollection _, Command.DropCollection _, Command.SetIndex _,
                     Command.UpdateDescription _, Command.AddGroup _, Command.AddReplica _, Command.RemoveReplica _, Command.MoveMember _,
                     Command.SetMinActiveMembers _, Command.BindNode _, Command.Promote _, Command.SwitchOver _, Command.ForcePromote _ -> true;
-            // Asked by primaries, by any coordinator that serves a write, or about the coordinators themselves.
+            // These come from primaries or from any coordinator that serves a write, or concern the coordinators themselves.
             case Command.MarkActive _, Command.MarkStale _, Command.FixDimension _, Command.AllocateIds _, Command.AcquireLease _,
                     Command.RenewLease _, Command.ReleaseLease _, Command.AnnounceCoordinator _, Command.RetireCoordinator _, Command.Led _ -> false;
         };
@@ -96,7 +97,7 @@ public sealed interface Decision {
             case Command.ReleaseLease(var holder, var epoch) -> whileHeld(image.lease(), holder, epoch, image.lease().released());
             case Command.AnnounceCoordinator announce -> announce(image, announce);
             case Command.RetireCoordinator(var process, long announcements) -> retire(image.coordinators().get(process), announcements);
-            case Command.Led _ -> throw new IllegalArgumentException("a command is led once");
+            case Command.Led _ -> throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
         };
     }
 
@@ -130,7 +131,7 @@ public sealed interface Decision {
         if (collection.dimension() != 0) {
             return refused(LynseError.invalid("vectors", "Dimension mismatch: expected " + collection.dimension() + ", got " + dimension));
         }
-        // Once fixed it stays: a length that every group refuses would leave a collection without use.
+        // The dimension is permanent, so one that no group accepts would make the collection unusable.
         if (dimension > CollectionSpec.DIMENSION_MAX) {
             return refused(LynseError.invalid("vectors", "vector dimension must be between 1 and " + CollectionSpec.DIMENSION_MAX + ", got " + dimension));
         }
@@ -138,7 +139,7 @@ public sealed interface Decision {
     }
 
     private static Decision allocate(CollectionImage collection, long count, long atLeast) {
-        if (count < 1) return refused(LynseError.invalid("n_vectors", "at least one id must be asked for: " + count));
+        if (count < 1) return refused(LynseError.invalid("n_vectors", "at least one id must be requested: " + count));
         long first = Math.max(collection.nextId(), atLeast);
         if (first > Long.MAX_VALUE - count) return refused(new LynseError.Conflict("collection " + collection.name() + " has no integer ids left"));
         return accepted(new MetadataRecord.IdsAllocated(collection.id(), first, count));
@@ -147,20 +148,20 @@ public sealed interface Decision {
     private static Decision addGroup(ClusterImage image, Command.AddGroup add) {
         var uris = new TreeSet<>(add.replicas());
         if (!uris.add(add.primary()) || uris.size() != add.replicas().size() + 1) {
-            return refused(LynseError.invalid("replicas", "every member of shard group " + add.group() + " needs an address of its own"));
+            return refused(LynseError.invalid("replicas", "every member of shard group " + add.group() + " must have a distinct address"));
         }
         ShardGroupImage known = image.groups().get(add.group());
         if (known != null) {
             boolean same = known.members().stream().map(MemberImage::uri).collect(Collectors.toSet()).equals(uris);
             return same ? nothing() : refused(new LynseError.AlreadyExists("shard group", add.group().value()));
         }
-        if (image.groups().size() >= GROUPS_MAX) return refused(new LynseError.Conflict("a cluster has at most " + GROUPS_MAX + " shard groups"));
+        if (image.groups().size() >= GROUPS_MAX) return refused(new LynseError.Conflict("a cluster can have at most " + GROUPS_MAX + " shard groups"));
         for (ShardGroupImage other : image.groups().values()) {
             for (MemberImage member : other.members()) {
                 if (uris.contains(member.uri())) return refused(new LynseError.Conflict(member.uri() + " is a member of shard group " + other.id()));
             }
         }
-        // Replicas hold nothing yet: each is active once its primary found it level.
+        // The replicas are empty. Each becomes active when the primary reports that it has caught up.
         return accepted(new MetadataRecord.GroupAdded(new ShardGroupImage(add.group(), new MemberImage(add.primary(), null), new Epoch(1), 1,
                 add.replicas().stream().map(uri -> new ReplicaImage(new MemberImage(uri, null), ReplicaState.STALE)).toList())));
     }
@@ -171,18 +172,18 @@ public sealed interface Decision {
         for (ShardGroupImage other : image.groups().values()) {
             for (MemberImage member : other.members()) {
                 if (member.is(bind.node()) && !member.uri().equals(bind.uri())) {
-                    // A copied data directory: two nodes of one identity would count as one member.
-                    return refused(new LynseError.Conflict("node " + bind.node() + " at " + bind.uri() + " is the one of " + member.uri()
-                            + ", or a copy of it: give each its own address or disk back, or stop the copy, and start it with --adopt-copy"));
+                    // A copied data directory. Two nodes with the same id would count as one member.
+                    return refused(new LynseError.Conflict("node " + bind.node() + " at " + bind.uri() + " is the node of " + member.uri()
+                            + ", or a copy of it: restore each node's own address or disk, or stop the copy and start it with --adopt-copy"));
                 }
             }
         }
         for (MemberImage member : group.members()) {
             if (!member.uri().equals(bind.uri())) continue;
             if (member.is(bind.node())) return nothing();
-            // A replica's wiped or swapped disk: the node begins anew, as stale, whatever it says it holds.
+            // If a replica's disk was wiped or swapped, the new node starts as stale, whatever data it claims to have.
             if (!member.bound() || !member.equals(group.primary())) return accepted(new MetadataRecord.NodeBound(bind.group(), bind.uri(), bind.node()));
-            return refused(new LynseError.Conflict("shard group " + bind.group() + " waits for " + member + ", not for node " + bind.node()));
+            return refused(new LynseError.Conflict("shard group " + bind.group() + " expects the primary " + member + ", not node " + bind.node()));
         }
         return refused(new LynseError.NotFound("member", bind.uri()));
     }
@@ -194,11 +195,11 @@ public sealed interface Decision {
         if (!group.epoch().equals(epoch)) return refused(new LynseError.StaleEpoch(epoch, group.epoch()));
         if (group.version() != version) return refused(new LynseError.Conflict("shard group " + id + " is at version " + group.version() + ", not " + version));
         if (state == ReplicaState.ACTIVE && !image.durability().mirrors()) {
-            return refused(new LynseError.Conflict("write_mirror_replicas is false: no replica of shard group " + id + " is waited for"));
+            return refused(new LynseError.Conflict("write_mirror_replicas is false, so no replica of shard group " + id + " can be marked active"));
         }
         boolean known = group.replicas().stream().anyMatch(replica -> replica.member().equals(member));
         if (state == ReplicaState.ACTIVE && (!known || !member.bound())) {
-            return refused(new LynseError.Conflict(member + " is no replica of shard group " + id));
+            return refused(new LynseError.Conflict(member + " is not a replica of shard group " + id));
         }
         return accepted(new MetadataRecord.ReplicaMarked(id, member, state, group.floorAfter(committed)));
     }
@@ -218,7 +219,7 @@ public sealed interface Decision {
     private static Decision announce(ClusterImage image, Command.AnnounceCoordinator announce) {
         CoordinatorImage known = image.coordinators().get(announce.process());
         if (known == null && image.coordinators().size() >= COORDINATORS_MAX) {
-            return refused(new LynseError.Conflict("there are " + COORDINATORS_MAX + " coordinators already"));
+            return refused(new LynseError.Conflict("the cluster already has the maximum of " + COORDINATORS_MAX + " coordinators"));
         }
         long before = known == null ? 0 : known.announcements();
         return accepted(new MetadataRecord.CoordinatorAnnounced(new CoordinatorImage(announce.process(), announce.uri(), before + 1)));

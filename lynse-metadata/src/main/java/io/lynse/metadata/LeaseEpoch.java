@@ -1,9 +1,9 @@
 package io.lynse.metadata;
 
-/** Raised whenever the lease of the leading coordinator changes hands; a control command of a lower one is refused. */
+/** The term of the coordinator lease. It increases whenever the lease changes hands, and commands with a lower one are rejected. */
 public record LeaseEpoch(long value) implements Comparable<LeaseEpoch> {
 
-    /** No coordinator ever led. */
+    /** No coordinator has ever held the lease. */
     public static final LeaseEpoch NONE = new LeaseEpoch(0);
 
     public LeaseEpoch {

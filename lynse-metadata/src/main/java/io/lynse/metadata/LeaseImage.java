@@ -3,23 +3,24 @@ package io.lynse.metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads the coordinators. There is no time in here: the holder counts its validity from before it sent a renewal, others
- * count from when they saw {@code renewals} change, each on its own monotonic clock (rules 13 and 14 of the specification).
+ * The lease of the leading coordinator. The record has no timestamp, and each coordinator uses its own monotonic clock. The holder measures validity from before it sent a renewal. The others measure from when they saw {@code renewals} change (rules 13 and 14 in docs/internals/replication-model.md).
  *
- * @param holder   null: nobody, the last holder gave it back or there was none
- * @param renewals in this epoch so far
+ * @param holder the current holder, or null if the lease was released or never taken
+ * @param renewals the number of renewals in this epoch
  */
 public record LeaseImage(LeaseEpoch epoch, @Nullable Holder holder, long renewals) {
 
     public static final LeaseImage NONE = new LeaseImage(LeaseEpoch.NONE, null, 0);
 
     /**
-     * @param coordinator its configured id
-     * @param incarnation drawn at each start: a second process with the same id is another holder
+     * The identity of a coordinator process.
+     *
+     * @param coordinator the configured coordinator id
+     * @param incarnation a random value chosen at each start, so that two processes with the same id are distinct holders
      */
     public record Holder(String coordinator, String incarnation) {
         public Holder {
-            if (coordinator.isBlank() || incarnation.isBlank()) throw new IllegalArgumentException("a holder has an id and an incarnation");
+            if (coordinator.isBlank() || incarnation.isBlank()) throw new IllegalArgumentException("a lease holder must have an id and an incarnation");
         }
 
         @Override
@@ -36,12 +37,12 @@ public record LeaseImage(LeaseEpoch epoch, @Nullable Holder holder, long renewal
         return new LeaseImage(epoch, holder, renewals + 1);
     }
 
-    /** Given back: the next one need not wait. */
+    /** Returns the released lease, which the next coordinator can take without waiting. */
     LeaseImage released() {
         return new LeaseImage(epoch, null, renewals + 1);
     }
 
-    /** Whether the lease belongs to this process, in this epoch. */
+    /** Returns whether the given process holds the lease in the given epoch. */
     public boolean isHeld(Holder by, LeaseEpoch in) {
         return by.equals(holder) && epoch.equals(in);
     }

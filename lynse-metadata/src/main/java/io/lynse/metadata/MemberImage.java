@@ -5,18 +5,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a shard group: where it is and who it is. An address is no identity, so both are kept together.
+ * A member of a shard group, identified by both address and node id. An address alone does not identify a node.
  *
- * @param uri    {@code http://host:port}, without a slash at the end
- * @param nodeId the node first seen there; null: none was seen yet
+ * @param uri {@code http://host:port}, without a trailing slash
+ * @param nodeId the node first seen at that address, or null if none has been seen yet
  */
 public record MemberImage(String uri, @Nullable NodeId nodeId) {
 
     public MemberImage {
-        if (uri.isBlank()) throw new IllegalArgumentException("a member has an address");
+        if (uri.isBlank()) throw new IllegalArgumentException("a member's address must not be blank");
     }
 
-    /** Whether {@code node}, found at this member's address, is this member. */
+    /** Returns whether this member is bound to the given node id. */
     public boolean is(NodeId node) {
         return Objects.equals(nodeId, node);
     }

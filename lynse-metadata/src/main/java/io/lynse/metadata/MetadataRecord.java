@@ -9,12 +9,12 @@ import io.lynse.model.ShardGroupId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One fact that was decided. Applying it never refuses, so every copy of the image reaches the same state. */
+/** A metadata change that has been accepted. Applying a record never fails, so every replica of the image reaches the same state. */
 public sealed interface MetadataRecord {
 
     record DatabaseCreated(String database) implements MetadataRecord {}
 
-    /** With all its collections. */
+    /** A database was dropped together with its collections. */
     record DatabaseDropped(String database) implements MetadataRecord {}
 
     record CollectionDeclared(CollectionImage collection) implements MetadataRecord {}
@@ -27,13 +27,17 @@ public sealed interface MetadataRecord {
 
     record DescriptionUpdated(CollectionId collection, String description) implements MetadataRecord {}
 
-    /** The ids from {@code first} to {@code first + count - 1} are taken. */
+    /** The ids from {@code first} to {@code first + count - 1} were allocated. */
     record IdsAllocated(CollectionId collection, long first, long count) implements MetadataRecord {}
 
-    /** Its buckets come with the next collections. */
+    /** A shard group was added. It gets buckets only in collections that are created later. */
     record GroupAdded(ShardGroupImage group) implements MetadataRecord {}
 
-    /** @param replicas all of the group's from now on */
+    /**
+     * The replicas of a group changed.
+     *
+     * @param replicas the complete new list of replicas
+     */
     record ReplicasChanged(ShardGroupId group, List<ReplicaImage> replicas) implements MetadataRecord {
         public ReplicasChanged {
             replicas = List.copyOf(replicas);
@@ -45,8 +49,10 @@ public sealed interface MetadataRecord {
     record NodeBound(ShardGroupId group, String uri, NodeId node) implements MetadataRecord {}
 
     /**
-     * @param others what the other members are from now on, the old primary among them
-     * @param floor  the group's new {@link ShardGroupImage#floor}
+     * A member was promoted.
+     *
+     * @param others the other members with their new states, including the old primary
+     * @param floor the group's new {@link ShardGroupImage#floor}
      */
     record PrimaryPromoted(ShardGroupId group, MemberImage primary, Epoch epoch, List<ReplicaImage> others, Lsn floor)
             implements MetadataRecord {
@@ -56,7 +62,7 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * Raises the group's version, whether or not the state is another one.
+     * A replica's state was set. This increments the group's version even if the state is unchanged.
      *
      * @param floor the group's new {@link ShardGroupImage#floor}
      */
@@ -68,7 +74,7 @@ public sealed interface MetadataRecord {
 
     record CoordinatorRetired(LeaseImage.Holder process) implements MetadataRecord {}
 
-    /** Whether it raises the meta epoch. What comes every second and tells of coordinators alone does not: nothing but leadership hangs on it. */
+    /** Returns whether this record increments the meta epoch. Lease and coordinator records do not: they arrive every second and affect only leadership. */
     default boolean raisesMetaEpoch() {
         return switch (this) {
             case LeaseChanged _, CoordinatorAnnounced _, CoordinatorRetired _ -> false;

@@ -2,10 +2,7 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 
-/**
- * How many active members a shard group needs to take writes, in a cluster that runs. To ask for fewer is always possible: it is the way out when
- * replicas are lost. To ask for more is not where some group's writes would stop by it.
- */
+/** Validates a change of {@code min_active_members} in a running cluster. Lowering it is always allowed, because that restores writes after replicas are lost. Raising it is rejected if any group would stop accepting writes. */
 final class MinActiveMembers {
 
     private static final String FIELD = "min_active_members";
@@ -22,14 +19,14 @@ final class MinActiveMembers {
             int members = group.members().size();
             if (members < least) {
                 return invalid(FIELD + " is " + least + ", but shard group " + group.id() + " has " + members + (members == 1 ? " member" : " members")
-                        + ": it could never take a write");
+                        + ": it could never accept a write");
             }
         }
         for (ShardGroupImage group : image.groups().values()) {
             int active = group.activeMembers().size();
             if (active < least) {
-                return Decision.refused(new LynseError.Conflict("shard group " + group.id() + " has " + active + " active members, with " + FIELD + " " + least
-                        + " it would take no writes: wait until its replicas are active"));
+                return Decision.refused(new LynseError.Conflict("shard group " + group.id() + " has " + active + " active members, so with " + FIELD + " " + least
+                        + " it would accept no writes: wait until its replicas are active"));
             }
         }
         return Decision.accepted(new MetadataRecord.MinActiveMembersSet(least));

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What becomes of a member whose node answers at another address. Nobody can tell whether its disk is the one that it had or an earlier copy of
- * that, so a replica is stale until its primary has found it level. A primary is moved only where nobody else could lead: where one can, that one
- * has everything, and the primary is a replica as soon as it leads.
+ * Validates a change of a member's address. The disk at the new address could be an old copy, so a moved replica is stale until the primary reports that it has caught up.
+ * <p>A primary can be moved only if no other member is in sync. Otherwise that member must be promoted first, and the old primary is then moved as a replica.
  */
 final class Moves {
 
@@ -18,13 +17,13 @@ final class Moves {
         ShardGroupImage group = image.groups().get(move.group());
         if (group == null) return Decision.refused(new LynseError.NotFound("shard group", move.group().value()));
         MemberImage member = move.member();
-        if (!member.bound()) return conflict(member + " was never met: remove it, and add the other address");
+        if (!member.bound()) return conflict(member + " has never joined the cluster: remove it and add the new address");
         var moved = new MemberImage(move.uri(), member.nodeId());
         if (group.members().contains(moved)) return Decision.nothing();
         for (ShardGroupImage other : image.groups().values()) {
             if (other.members().stream().anyMatch(known -> known.uri().equals(move.uri()))) return conflict(move.uri() + " is a member of shard group " + other.id());
         }
-        if (!group.members().contains(member)) return conflict(member + " is no member of shard group " + group.id());
+        if (!group.members().contains(member)) return conflict(member + " is not a member of shard group " + group.id());
         return member.equals(group.primary()) ? primary(group, moved, move.expected(), move.seen()) : replica(group, member, moved);
     }
 
@@ -35,11 +34,11 @@ final class Moves {
                 new MetadataRecord.ReplicasChanged(group.id(), Stream.concat(left.stream(), Stream.of(new ReplicaImage(moved, ReplicaState.STALE))).toList())));
     }
 
-    /** In a new epoch, as after any restart of a primary. */
+    /** Moves the primary. It starts a new epoch, as after any restart. */
     private static Decision primary(ShardGroupImage group, MemberImage moved, Epoch expected, Epoch seen) {
         if (!group.epoch().equals(expected)) return Decision.refused(new LynseError.StaleEpoch(expected, group.epoch()));
         if (group.activeMembers().size() > 1) {
-            return conflict(group.primary() + " is the primary of shard group " + group.id() + ", and another active member can lead: move it when that one does");
+            return conflict(group.primary() + " is the primary of shard group " + group.id() + ", and another member is active: switch over to that member first");
         }
         return Decision.accepted(new MetadataRecord.PrimaryPromoted(group.id(), moved, Promotions.next(group, seen), group.replicas(), group.floor()));
     }

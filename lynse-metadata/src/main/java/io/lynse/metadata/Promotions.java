@@ -7,23 +7,25 @@ import io.lynse.model.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who may become primary, and what becomes of the others. */
+/** Validates promotions and determines the new state of the other members. */
 final class Promotions {
 
     enum Kind {
-        /** The old primary is gone: what it may acknowledge from now on nobody waits for, so it is stale. */
+        /** The old primary has failed. It becomes stale, so that new writes do not wait for it. */
         FAILOVER,
-        /** The old primary handed over and has every acknowledged write: it stays active. */
+        /** The old primary has handed over and has every acknowledged write, so it stays in sync. */
         PLANNED,
-        /** An operator's: the new primary may lack acknowledged writes, so nobody else's copy is worth anything. */
+        /** Forced by an operator. The new primary may lack acknowledged writes, so all other members become stale. */
         FORCED
     }
 
     private Promotions() {}
 
     /**
-     * @param expected the epoch that the proposer decided on
-     * @param seen     the highest epoch the candidate has seen, which the new one exceeds
+     * Decides a promotion.
+     *
+     * @param expected the epoch on which the promotion was based
+     * @param seen the highest epoch that the candidate has seen, which the new epoch exceeds
      * @param committed an LSN known to be committed
      */
     static Decision decide(
@@ -34,7 +36,7 @@ final class Promotions {
         List<MemberImage> eligible = kind == Kind.FORCED ? group.members() : group.activeMembers();
         if (!candidate.bound() || !eligible.contains(candidate)) {
             return Decision.refused(new LynseError.Conflict(
-                    candidate + " is no " + (kind == Kind.FORCED ? "" : "active ") + "member of shard group " + id));
+                    candidate + " is not " + (kind == Kind.FORCED ? "a " : "an active ") + "member of shard group " + id));
         }
         // A forced promotion may discard committed entries, so the old floor no longer holds.
         Lsn floor = kind == Kind.FORCED ? Lsn.NONE : group.floorAfter(committed);
@@ -42,7 +44,11 @@ final class Promotions {
                 new MetadataRecord.PrimaryPromoted(id, candidate, next(group, seen), others(group, candidate, kind), floor));
     }
 
-    /** The epoch of the next primary. @param seen the highest that it has seen */
+    /**
+     * Returns the epoch of the next primary.
+     *
+     * @param seen the highest epoch that the new primary has seen
+     */
     static Epoch next(ShardGroupImage group, Epoch seen) {
         return (seen.compareTo(group.epoch()) > 0 ? seen : group.epoch()).next();
     }

@@ -1,9 +1,9 @@
 package io.lynse.metadata;
 
-/** A member that follows the primary, and how far it is to be trusted. */
+/** A replica and its replication state. */
 public record ReplicaImage(MemberImage member, ReplicaState state) {
 
-    /** A node met for the first time keeps the state that was given to its place; another node than the one known holds nothing. */
+    /** Binds this replica to a node. The first node at the address keeps the configured state. A node that replaces a known one is stale. */
     ReplicaImage boundTo(MemberImage met) {
         return new ReplicaImage(met, member.bound() && !member.equals(met) ? ReplicaState.STALE : state);
     }

@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How far a replica is to be trusted. Only an active one may be promoted or read from. */
+/** Whether a replica is in sync. Only an active replica can be promoted automatically or serve reads. */
 public enum ReplicaState {
-    /** Holds every acknowledged write. */
+    /** In sync: the replica has every acknowledged write. */
     ACTIVE,
-    /** Missed at least one write, or never had any. */
+    /** Out of sync: the replica may lack acknowledged writes. */
     STALE,
     /** Catching up. */
     SYNCING;
 
-    /** The name in documents and messages. */
+    /** Returns the name used in JSON documents and messages. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -4,10 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.model.ShardGroupId;
 import java.util.ArrayList;
 
-/**
- * Who is a replica of a group. Its primary learns of a change as it learns of any other: until then it waits for whom it has counted,
- * which is more than it need, and never less.
- */
+/** Validates adding and removing replicas. The primary learns of these changes from the metadata, like any other change. Until then it waits for its previous in-sync set, which may be larger than necessary but is never smaller. */
 final class Replicas {
 
     private Replicas() {}
@@ -22,7 +19,7 @@ final class Replicas {
             }
         }
         if (group.replicas().size() >= Decision.REPLICAS_MAX) {
-            return Decision.refused(new LynseError.Conflict("a shard group has at most " + Decision.REPLICAS_MAX + " replicas"));
+            return Decision.refused(new LynseError.Conflict("a shard group can have at most " + Decision.REPLICAS_MAX + " replicas"));
         }
         var more = new ArrayList<>(group.replicas());
         more.add(new ReplicaImage(new MemberImage(uri, null), ReplicaState.STALE));
@@ -41,7 +38,7 @@ final class Replicas {
         ShardGroupImage after = group.withReplicas(left);
         if (after.activeMembers().size() < Math.min(min, group.activeMembers().size())) {
             return Decision.refused(new LynseError.Conflict("shard group " + id + " would have " + after.activeMembers().size()
-                    + " active members, min_active_members is " + min + ": add another one first"));
+                    + " active members, but min_active_members is " + min + ": add another replica first"));
         }
         return Decision.accepted(new MetadataRecord.ReplicasChanged(id, left));
     }

@@ -8,13 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The nodes that keep the same buckets.
+ * A shard group: the nodes that store the same buckets.
  *
- * @param epoch   raised by every promotion
- * @param version raised by every accepted change of the set, also by one that changes nothing: an outcome that a primary
- *                could not learn is settled by reading a higher version
- * @param floor   an LSN that was committed at the last failover or when a replica was last marked stale. An in-sync
- *                member whose log ends before it was restored from an old disk. Only a forced promotion lowers it.
+ * @param epoch the primary epoch, which every promotion increases
+ * @param version incremented by every accepted change of the group, even one without effect. A primary resolves a proposal with an unknown outcome by reading a higher version.
+ * @param floor an LSN that was committed at the last failover or when a replica was last marked stale. If an in-sync member's log ends before this LSN, the member was restored from an old disk. Only a forced promotion lowers the floor.
  */
 public record ShardGroupImage(
         ShardGroupId id, MemberImage primary, Epoch epoch, long version, List<ReplicaImage> replicas, Lsn floor) {
@@ -28,12 +26,12 @@ public record ShardGroupImage(
         this(id, primary, epoch, version, replicas, Lsn.NONE);
     }
 
-    /** The primary first. */
+    /** Returns all members, starting with the primary. */
     public List<MemberImage> members() {
         return Stream.concat(Stream.of(primary), replicas.stream().map(ReplicaImage::member)).toList();
     }
 
-    /** The primary and the active replicas: each of them holds every acknowledged write. */
+    /** Returns the in-sync set: the primary and the active replicas. Each of them has every acknowledged write. */
     public List<MemberImage> activeMembers() {
         return Stream.concat(
                         Stream.of(primary),
@@ -41,7 +39,7 @@ public record ShardGroupImage(
                 .toList();
     }
 
-    /** Whether writes go on without that member: it is not active, or enough others are. */
+    /** Returns whether writes can continue without the member, because it is not in sync or enough other members are. */
     public boolean spares(MemberImage member, int minActiveMembers) {
         return !activeMembers().contains(member) || activeMembers().size() > minActiveMembers;
     }
@@ -51,17 +49,17 @@ public record ShardGroupImage(
         return committed.compareTo(floor) > 0 ? committed : floor;
     }
 
-    /** This group under a new primary. */
+    /** Returns this group with a new primary. */
     ShardGroupImage promoted(MemberImage next, Epoch nextEpoch, List<ReplicaImage> others, Lsn nextFloor) {
         return new ShardGroupImage(id, next, nextEpoch, version + 1, others, nextFloor);
     }
 
-    /** With other replicas. */
+    /** Returns this group with the given replicas. */
     ShardGroupImage withReplicas(List<ReplicaImage> others) {
         return new ShardGroupImage(id, primary, epoch, version + 1, others, floor);
     }
 
-    /** With one replica in that state, if there is such a replica. */
+    /** Returns this group with the member in the given state, if the member is a replica. */
     ShardGroupImage marked(MemberImage member, ReplicaState state, Lsn nextFloor) {
         return new ShardGroupImage(
                 id, primary, epoch, version + 1,
@@ -69,7 +67,7 @@ public record ShardGroupImage(
                 nextFloor);
     }
 
-    /** With the node that was met at an address. What a replica there held before is another node's. */
+    /** Returns this group with the address bound to the node. A replica becomes stale if another node was bound to its address. */
     ShardGroupImage bound(String uri, NodeId node) {
         var met = new MemberImage(uri, node);
         return new ShardGroupImage(
@@ -81,7 +79,7 @@ public record ShardGroupImage(
                 floor);
     }
 
-    /** Whether this node, at whatever address, is a member. */
+    /** Returns whether the node is a member, at any address. */
     public boolean has(NodeId node) {
         return members().stream().anyMatch(member -> member.is(node));
     }

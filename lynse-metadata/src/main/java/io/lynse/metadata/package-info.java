@@ -1,4 +1,4 @@
-/** The cluster image: commands, what they decide, and what follows. Pure: no Spring, no network, no clock. */
+/** The cluster metadata: its image, the commands that change it, and the rules that decide them. The package is pure and uses no Spring, network or clock. */
 @NullMarked
 package io.lynse.metadata;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The test vectors of wire contract 9.1. */
+/** Checks the bucket hash against the test vectors of the API contract. */
 class BucketHashTest {
 
     private static final CollectionName NAME = new CollectionName("test_db", "test_col");
@@ -49,7 +49,7 @@ class BucketHashTest {
 
     @Test
     void numbersAboveTheSignedRangeAreUnsigned() {
-        // a6b0259a983a0342 is negative as a long: 12011141552106242882 mod 10.
+        // a6b0259a983a0342 is negative as a long. Unsigned, it is 12011141552106242882, which is 2 modulo 10.
         assertThat(new BucketHash(NAME, 10).bucketOf(42)).isEqualTo(2);
     }
 

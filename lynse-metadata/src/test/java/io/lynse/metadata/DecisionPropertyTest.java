@@ -19,10 +19,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/**
- * Whatever is asked, in whatever order: deciding and applying throw nothing, and what only ever grows never shrinks. Names, epochs and versions are
- * drawn from few, so that most commands meet something. {@code -Dlynse.seed=S} gives a run back.
- */
+/** Runs random command sequences, and checks that deciding and applying never throw and that monotonic values never decrease. Names, epochs and versions come from small sets, so that most commands refer to existing objects. Use {@code -Dlynse.seed=S} to reproduce a run. */
 class DecisionPropertyTest {
 
     private static final long SEED = Long.getLong("lynse.seed", 1);
@@ -30,7 +27,7 @@ class DecisionPropertyTest {
     private static final int COMMANDS = 300;
 
     private static final List<ShardGroupId> GROUPS = List.of(new ShardGroupId("sg0"), new ShardGroupId("sg1"), new ShardGroupId("nowhere"));
-    private static final List<String> URIS = List.of("http://a:1", "http://b:1", "http://c:1", "http://d:1", "http://nobody:1");
+    private static final List<String> URIS = List.of("http://a:1", "http://b:1", "http://c:1", "http://d:1", "http://unknown:1");
     private static final List<NodeId> NODES = List.of(new NodeId("1"), new NodeId("2"), new NodeId("3"), new NodeId("4"));
     private static final List<LeaseImage.Holder> HOLDERS = List.of(new LeaseImage.Holder("c1", "x"), new LeaseImage.Holder("c1", "y"), new LeaseImage.Holder("c2", "z"));
 
@@ -55,7 +52,7 @@ class DecisionPropertyTest {
         }
     }
 
-    /** A record says what was decided; a copy of the image that is elsewhere may show nonsense after it, but never fails. */
+    /** Applying a record to an unrelated image may give a meaningless result, but must never fail. */
     @Test
     void anyRecordCanBeAppliedToAnyImage() {
         for (long seed = SEED; seed < SEED + RUNS; seed++) {
@@ -94,9 +91,9 @@ class DecisionPropertyTest {
             if (record instanceof MetadataRecord.ReplicasChanged(var changed, _) && changed.equals(group.id())) {
                 assertThat(group.primary()).as(when).isEqualTo(was.primary());
                 assertThat(Math.abs(group.replicas().size() - was.replicas().size())).as(when).isOne();
-                assertThat(was.activeMembers()).as("nobody becomes active by that: " + when).containsAll(group.activeMembers());
+                assertThat(was.activeMembers()).as("changing the replica list activates no member: " + when).containsAll(group.activeMembers());
             } else if (!group.primary().uri().equals(was.primary().uri()) && Objects.equals(group.primary().nodeId(), was.primary().nodeId())) {
-                assertThat(was.activeMembers()).as("a primary moves where nobody else can lead: " + when).containsExactly(was.primary());
+                assertThat(was.activeMembers()).as("a primary moves only if no other member is in sync: " + when).containsExactly(was.primary());
                 assertThat(group.replicas()).as(when).isEqualTo(was.replicas());
             } else {
                 assertThat(group.members().stream().map(MemberImage::uri)).as(when).containsExactlyInAnyOrderElementsOf(was.members().stream().map(MemberImage::uri).toList());

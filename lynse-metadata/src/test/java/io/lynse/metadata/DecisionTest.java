@@ -31,88 +31,88 @@ class DecisionTest {
     static final CollectionId ONE = new CollectionId(1);
     static final CollectionSpec SPEC = new CollectionSpec(4, ElementType.FLOAT32, null);
 
-    // sg0, epoch 7: a is primary, b is active, c is stale. sg1, epoch 1: d is primary and was never seen.
+    // sg0, epoch 7: a is primary, b is active, c is stale. sg1, epoch 1: d is primary and has no node id yet.
     static final ClusterImage EMPTY = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(
             new ShardGroupImage(SG0, A, new Epoch(7), 3, List.of(new ReplicaImage(B, ReplicaState.ACTIVE), new ReplicaImage(C, ReplicaState.STALE))),
             new ShardGroupImage(SG1, D, new Epoch(1), 1, List.of())));
-    // The same, and a write needs two members.
+    // The same groups, with min_active_members 2.
     static final ClusterImage NEEDS_TWO = ClusterImage.initial("cluster-1", 8, new Durability(true, 2), List.copyOf(EMPTY.groups().values()));
-    // With database db and in it docs (id 1, dimension 4).
+    // The same groups, with database db and collection docs (id 1, dimension 4).
     static final ClusterImage FILLED = after(EMPTY, new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, SPEC, IndexMode.DEFAULT));
     static final ClusterImage UNFIXED = after(
             EMPTY, new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, new CollectionSpec(0, ElementType.FLOAT32, null), null));
 
     static final List<Arguments> REFUSALS = List.of(
-            arguments("a collection needs its database", EMPTY, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.NotFound("database", "db")),
-            arguments("a name is declared once", FILLED, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.AlreadyExists("collection", "docs")),
-            arguments("dropping needs the database", EMPTY, new Command.DropCollection(DOCS), new LynseError.NotFound("database", "db")),
-            arguments("a dimension is fixed once", FILLED, new Command.FixDimension(ONE, 5), LynseError.invalid("vectors", "Dimension mismatch: expected 4, got 5")),
-            arguments("a dimension is at least 1", UNFIXED, new Command.FixDimension(ONE, 0), LynseError.invalid("dim", "a dimension must be at least 1: 0")),
-            arguments("no group holds vectors so long", UNFIXED, new Command.FixDimension(ONE, 16_385),
+            arguments("collection in a missing database", EMPTY, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.NotFound("database", "db")),
+            arguments("duplicate collection name", FILLED, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.AlreadyExists("collection", "docs")),
+            arguments("dropping a collection in a missing database", EMPTY, new Command.DropCollection(DOCS), new LynseError.NotFound("database", "db")),
+            arguments("changing a fixed dimension", FILLED, new Command.FixDimension(ONE, 5), LynseError.invalid("vectors", "Dimension mismatch: expected 4, got 5")),
+            arguments("dimension below 1", UNFIXED, new Command.FixDimension(ONE, 0), LynseError.invalid("dim", "a dimension must be at least 1: 0")),
+            arguments("fixing a dimension above the maximum", UNFIXED, new Command.FixDimension(ONE, 16_385),
                     LynseError.invalid("vectors", "vector dimension must be between 1 and 16384, got 16385")),
-            arguments("no group takes a collection of vectors so long", FILLED,
+            arguments("declaring a dimension above the maximum", FILLED,
                     new Command.DeclareCollection(new CollectionName("db", "long"), new CollectionSpec(16_385, ElementType.FLOAT32, null), null),
                     LynseError.invalid("dim", "dim must be at most 16384, got 16385")),
-            arguments("an unknown collection has no index", EMPTY, new Command.SetIndex(ONE, null, "{}"), new LynseError.NotFound("collection", "1")),
-            arguments("an unknown collection gives no ids", EMPTY, new Command.AllocateIds(ONE, 1, 0), new LynseError.NotFound("collection", "1")),
-            arguments("a block has ids", FILLED, new Command.AllocateIds(ONE, 0, 0), LynseError.invalid("n_vectors", "at least one id must be asked for: 0")),
-            arguments("ids end", FILLED, new Command.AllocateIds(ONE, 2, Long.MAX_VALUE - 1), new LynseError.Conflict("collection db/docs has no integer ids left")),
-            arguments("another node at the primary's address is not the old one", EMPTY, new Command.BindNode(SG0, "http://a:1", new NodeId("wiped")),
-                    new LynseError.Conflict("shard group sg0 waits for http://a:1 (node node-a), not for node wiped")),
-            arguments("a copied directory is no new member", EMPTY, new Command.BindNode(SG1, "http://d:1", new NodeId("node-a")),
-                    new LynseError.Conflict("node node-a at http://d:1 is the one of http://a:1, or a copy of it: give each its own address or disk back, or stop the copy, and start it with --adopt-copy")),
-            arguments("only members are bound", EMPTY, new Command.BindNode(SG1, "http://e:1", new NodeId("node-e")), new LynseError.NotFound("member", "http://e:1")),
-            arguments("a promotion names the epoch it decided on", EMPTY, new Command.Promote(SG0, B, new Epoch(6), new Epoch(7)),
+            arguments("index on an unknown collection", EMPTY, new Command.SetIndex(ONE, null, "{}"), new LynseError.NotFound("collection", "1")),
+            arguments("ids for an unknown collection", EMPTY, new Command.AllocateIds(ONE, 1, 0), new LynseError.NotFound("collection", "1")),
+            arguments("empty id block", FILLED, new Command.AllocateIds(ONE, 0, 0), LynseError.invalid("n_vectors", "at least one id must be requested: 0")),
+            arguments("id space exhausted", FILLED, new Command.AllocateIds(ONE, 2, Long.MAX_VALUE - 1), new LynseError.Conflict("collection db/docs has no integer ids left")),
+            arguments("different node at the primary's address", EMPTY, new Command.BindNode(SG0, "http://a:1", new NodeId("wiped")),
+                    new LynseError.Conflict("shard group sg0 expects the primary http://a:1 (node node-a), not node wiped")),
+            arguments("binding a copied data directory", EMPTY, new Command.BindNode(SG1, "http://d:1", new NodeId("node-a")),
+                    new LynseError.Conflict("node node-a at http://d:1 is the node of http://a:1, or a copy of it: restore each node's own address or disk, or stop the copy and start it with --adopt-copy")),
+            arguments("binding an address that is not a member", EMPTY, new Command.BindNode(SG1, "http://e:1", new NodeId("node-e")), new LynseError.NotFound("member", "http://e:1")),
+            arguments("promotion based on an old epoch", EMPTY, new Command.Promote(SG0, B, new Epoch(6), new Epoch(7)),
                     new LynseError.StaleEpoch(new Epoch(6), new Epoch(7))),
-            arguments("a stale replica is never promoted", EMPTY, new Command.Promote(SG0, C, new Epoch(7), new Epoch(7)),
-                    new LynseError.Conflict("http://c:1 (node node-c) is no active member of shard group sg0")),
-            arguments("a member is its node, not its address", EMPTY, new Command.Promote(SG0, new MemberImage(B.uri(), new NodeId("other")), new Epoch(7), new Epoch(7)),
-                    new LynseError.Conflict("http://b:1 (node other) is no active member of shard group sg0")),
-            arguments("a node that was never seen is not promoted", EMPTY, new Command.Promote(SG1, D, new Epoch(1), new Epoch(1)),
-                    new LynseError.Conflict("http://d:1 is no active member of shard group sg1")),
-            arguments("an unknown group has no primary", EMPTY, new Command.Promote(new ShardGroupId("sg9"), A, new Epoch(7), new Epoch(7)),
+            arguments("promoting a stale replica", EMPTY, new Command.Promote(SG0, C, new Epoch(7), new Epoch(7)),
+                    new LynseError.Conflict("http://c:1 (node node-c) is not an active member of shard group sg0")),
+            arguments("promoting a different node at a member's address", EMPTY, new Command.Promote(SG0, new MemberImage(B.uri(), new NodeId("other")), new Epoch(7), new Epoch(7)),
+                    new LynseError.Conflict("http://b:1 (node other) is not an active member of shard group sg0")),
+            arguments("promoting an unbound member", EMPTY, new Command.Promote(SG1, D, new Epoch(1), new Epoch(1)),
+                    new LynseError.Conflict("http://d:1 is not an active member of shard group sg1")),
+            arguments("promotion in an unknown group", EMPTY, new Command.Promote(new ShardGroupId("sg9"), A, new Epoch(7), new Epoch(7)),
                     new LynseError.NotFound("shard group", "sg9")),
-            arguments("a group's name is given once", EMPTY, new Command.AddGroup(SG1, "http://e:1", List.of()), new LynseError.AlreadyExists("shard group", "sg1")),
-            arguments("a node is in one group", EMPTY, new Command.AddGroup(new ShardGroupId("sg2"), "http://e:1", List.of("http://b:1")),
+            arguments("duplicate group name", EMPTY, new Command.AddGroup(SG1, "http://e:1", List.of()), new LynseError.AlreadyExists("shard group", "sg1")),
+            arguments("new group with a member of another group", EMPTY, new Command.AddGroup(new ShardGroupId("sg2"), "http://e:1", List.of("http://b:1")),
                     new LynseError.Conflict("http://b:1 is a member of shard group sg0")),
-            arguments("a replica is in one group", EMPTY, new Command.AddReplica(SG1, "http://b:1"), new LynseError.Conflict("http://b:1 is a member of shard group sg0")),
-            arguments("an unknown group gets no replica", EMPTY, new Command.AddReplica(new ShardGroupId("sg9"), "http://e:1"), new LynseError.NotFound("shard group", "sg9")),
-            arguments("an unknown group loses no replica", EMPTY, new Command.RemoveReplica(new ShardGroupId("sg9"), "http://b:1"), new LynseError.NotFound("shard group", "sg9")),
-            arguments("a primary is not taken out", EMPTY, new Command.RemoveReplica(SG0, "http://a:1"),
+            arguments("adding a member of another group as a replica", EMPTY, new Command.AddReplica(SG1, "http://b:1"), new LynseError.Conflict("http://b:1 is a member of shard group sg0")),
+            arguments("adding a replica to an unknown group", EMPTY, new Command.AddReplica(new ShardGroupId("sg9"), "http://e:1"), new LynseError.NotFound("shard group", "sg9")),
+            arguments("removing a replica from an unknown group", EMPTY, new Command.RemoveReplica(new ShardGroupId("sg9"), "http://b:1"), new LynseError.NotFound("shard group", "sg9")),
+            arguments("removing the primary", EMPTY, new Command.RemoveReplica(SG0, "http://a:1"),
                     new LynseError.Conflict("http://a:1 is the primary of shard group sg0: switch over to another member first")),
-            arguments("no more replicas than a primary can wait for", full(), new Command.AddReplica(SG1, "http://e:1"), new LynseError.Conflict("a shard group has at most 16 replicas")),
-            arguments("nobody is taken out whom writes need", NEEDS_TWO, new Command.RemoveReplica(SG0, "http://b:1"),
-                    new LynseError.Conflict("shard group sg0 would have 1 active members, min_active_members is 2: add another one first")),
-            arguments("a primary is not moved while another member can lead", EMPTY, new Command.MoveMember(SG0, A, "http://e:1", new Epoch(7), new Epoch(7)),
-                    new LynseError.Conflict("http://a:1 (node node-a) is the primary of shard group sg0, and another active member can lead: move it when that one does")),
-            arguments("nobody moves to the place of another", EMPTY, new Command.MoveMember(SG0, C, "http://d:1", new Epoch(7), new Epoch(7)),
+            arguments("too many replicas", full(), new Command.AddReplica(SG1, "http://e:1"), new LynseError.Conflict("a shard group can have at most 16 replicas")),
+            arguments("removing a replica that min_active_members requires", NEEDS_TWO, new Command.RemoveReplica(SG0, "http://b:1"),
+                    new LynseError.Conflict("shard group sg0 would have 1 active members, but min_active_members is 2: add another replica first")),
+            arguments("moving the primary while another member is in sync", EMPTY, new Command.MoveMember(SG0, A, "http://e:1", new Epoch(7), new Epoch(7)),
+                    new LynseError.Conflict("http://a:1 (node node-a) is the primary of shard group sg0, and another member is active: switch over to that member first")),
+            arguments("moving to another member's address", EMPTY, new Command.MoveMember(SG0, C, "http://d:1", new Epoch(7), new Epoch(7)),
                     new LynseError.Conflict("http://d:1 is a member of shard group sg1")),
-            arguments("who moves is a node, not an address", EMPTY, new Command.MoveMember(SG0, new MemberImage(C.uri(), new NodeId("other")), "http://e:1", new Epoch(7), new Epoch(7)),
-                    new LynseError.Conflict("http://c:1 (node other) is no member of shard group sg0")),
-            arguments("nor one that nobody has met", EMPTY, new Command.MoveMember(SG1, D, "http://e:1", new Epoch(1), new Epoch(1)),
-                    new LynseError.Conflict("http://d:1 was never met: remove it, and add the other address")),
-            arguments("a member has an address of its own", EMPTY, new Command.AddGroup(new ShardGroupId("sg2"), "http://e:1", List.of("http://f:1", "http://e:1")),
-                    LynseError.invalid("replicas", "every member of shard group sg2 needs an address of its own")));
+            arguments("moving a member with the wrong node id", EMPTY, new Command.MoveMember(SG0, new MemberImage(C.uri(), new NodeId("other")), "http://e:1", new Epoch(7), new Epoch(7)),
+                    new LynseError.Conflict("http://c:1 (node other) is not a member of shard group sg0")),
+            arguments("moving an unbound member", EMPTY, new Command.MoveMember(SG1, D, "http://e:1", new Epoch(1), new Epoch(1)),
+                    new LynseError.Conflict("http://d:1 has never joined the cluster: remove it and add the new address")),
+            arguments("new group with a duplicate address", EMPTY, new Command.AddGroup(new ShardGroupId("sg2"), "http://e:1", List.of("http://f:1", "http://e:1")),
+                    LynseError.invalid("replicas", "every member of shard group sg2 must have a distinct address")));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("REFUSALS")
+    @FieldSource("REJECTIONS")
     void refuses(String rule, ClusterImage image, Command command, LynseError error) {
         assertThat(Decision.decide(image, command)).isEqualTo(new Decision.Refused(error));
     }
 
     static final List<Arguments> NOTHING = List.of(
-            arguments("a database that exists", FILLED, new Command.CreateDatabase("db")),
-            arguments("a database that does not", EMPTY, new Command.DropDatabase("db")),
-            arguments("a collection that does not exist", FILLED, new Command.DropCollection(new CollectionName("db", "other"))),
-            arguments("a dimension that is fixed already", FILLED, new Command.FixDimension(ONE, 4)),
-            arguments("a group that is there already, in whatever roles", EMPTY, new Command.AddGroup(SG0, "http://c:1", List.of("http://a:1", "http://b:1"))),
-            arguments("a replica that is there already", EMPTY, new Command.AddReplica(SG0, "http://b:1")),
-            arguments("a replica that is not there", EMPTY, new Command.RemoveReplica(SG0, "http://e:1")),
-            arguments("a member that has moved already", EMPTY, new Command.MoveMember(SG0, new MemberImage("http://before:1", C.nodeId()), C.uri(), new Epoch(7), new Epoch(7))),
-            arguments("a node that is bound already", EMPTY, new Command.BindNode(SG0, "http://b:1", new NodeId("node-b"))));
+            arguments("creating an existing database", FILLED, new Command.CreateDatabase("db")),
+            arguments("dropping a missing database", EMPTY, new Command.DropDatabase("db")),
+            arguments("dropping a missing collection", FILLED, new Command.DropCollection(new CollectionName("db", "other"))),
+            arguments("fixing the same dimension again", FILLED, new Command.FixDimension(ONE, 4)),
+            arguments("adding an existing group with different roles", EMPTY, new Command.AddGroup(SG0, "http://c:1", List.of("http://a:1", "http://b:1"))),
+            arguments("adding an existing replica", EMPTY, new Command.AddReplica(SG0, "http://b:1")),
+            arguments("removing a missing replica", EMPTY, new Command.RemoveReplica(SG0, "http://e:1")),
+            arguments("repeating a completed move", EMPTY, new Command.MoveMember(SG0, new MemberImage("http://before:1", C.nodeId()), C.uri(), new Epoch(7), new Epoch(7))),
+            arguments("repeating a binding", EMPTY, new Command.BindNode(SG0, "http://b:1", new NodeId("node-b"))));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("NOTHING")
+    @FieldSource("NO_OPS")
     void changesNothing(String when, ClusterImage image, Command command) {
         assertThat(Decision.decide(image, command)).isEqualTo(new Decision.Accepted(List.of()));
     }
@@ -121,7 +121,7 @@ class DecisionTest {
     void anAddedReplicaIsStaleAndMeetsItsNodeLater() {
         ShardGroupImage now = after(EMPTY, new Command.AddReplica(SG0, "http://e:1")).group(SG0);
         assertThat(now.replicas()).startsWith(new ReplicaImage(B, ReplicaState.ACTIVE)).endsWith(new ReplicaImage(new MemberImage("http://e:1", null), ReplicaState.STALE));
-        assertThat(now.version()).as("what was proposed before is void").isEqualTo(4);
+        assertThat(now.version()).as("the new version invalidates earlier proposals").isEqualTo(4);
     }
 
     @Test
@@ -129,7 +129,7 @@ class DecisionTest {
         ShardGroupImage now = after(EMPTY, new Command.RemoveReplica(SG0, "http://b:1")).group(SG0);
         assertThat(now.members()).containsExactly(A, C);
         assertThat(now.version()).isEqualTo(4);
-        assertThat(after(NEEDS_TWO, new Command.RemoveReplica(SG0, "http://c:1")).group(SG0).members()).as("a stale one is nobody whom writes need").containsExactly(A, B);
+        assertThat(after(NEEDS_TWO, new Command.RemoveReplica(SG0, "http://c:1")).group(SG0).members()).as("writes do not need a stale replica").containsExactly(A, B);
     }
 
     @Test
@@ -155,7 +155,7 @@ class DecisionTest {
         ShardGroupImage group = EMPTY.group(SG0);
         assertThat(group.spares(B, 1)).isTrue();
         assertThat(group.spares(B, 2)).isFalse();
-        assertThat(group.spares(C, 2)).as("a stale one is nobody whom writes need").isTrue();
+        assertThat(group.spares(C, 2)).as("writes do not need a stale replica").isTrue();
     }
 
     private static ClusterImage full() {

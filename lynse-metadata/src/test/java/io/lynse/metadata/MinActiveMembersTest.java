@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class MinActiveMembersTest {
 
-    // Of a primary and a replica each; that of sg0 is active, or lost.
+    // Each group has a primary and one replica. The replica of sg0 is active, or stale in the LOST images.
     static final ClusterImage ONE = image(Durability.DEFAULT, ReplicaState.ACTIVE);
     static final ClusterImage ONE_LOST = image(Durability.DEFAULT, ReplicaState.STALE);
     static final ClusterImage TWO = image(new Durability(true, 2), ReplicaState.ACTIVE);
@@ -24,18 +24,18 @@ class MinActiveMembersTest {
     static final ClusterImage ASYNC = image(Durability.ASYNC, ReplicaState.STALE);
 
     static final List<Arguments> TABLE = List.of(
-            arguments("more, where all groups have as many", ONE, 2, set(2)),
-            arguments("fewer", TWO, 1, set(1)),
-            arguments("fewer, when a replica is lost", TWO_LOST, 1, set(1)),
-            arguments("fewer, though still more than a group has", FOUR_LOST, 3, set(3)),
-            arguments("as many as before", TWO, 2, Decision.nothing()),
-            arguments("as many as before, which could not be asked for now", FOUR_LOST, 4, Decision.nothing()),
-            arguments("none", TWO, 0, invalid("min_active_members must be at least 1: 0")),
-            arguments("a number that is too large on the wire", ONE, -1, invalid("min_active_members must be at least 1: -1")),
-            arguments("more than a group has members", ONE_LOST, 3, invalid("min_active_members is 3, but shard group sg0 has 2 members: it could never take a write")),
-            arguments("more than a group has active now", ONE_LOST, 2, Decision.refused(new LynseError.Conflict(
-                    "shard group sg0 has 1 active members, with min_active_members 2 it would take no writes: wait until its replicas are active"))),
-            arguments("more than the primary, where no write waits for others", ASYNC, 2,
+            arguments("raising when all groups have enough active members", ONE, 2, set(2)),
+            arguments("lowering", TWO, 1, set(1)),
+            arguments("lowering after a replica is lost", TWO_LOST, 1, set(1)),
+            arguments("lowering to a value that still exceeds a group's size", FOUR_LOST, 3, set(3)),
+            arguments("keeping the same value", TWO, 2, Decision.nothing()),
+            arguments("keeping a value that would be rejected as a raise", FOUR_LOST, 4, Decision.nothing()),
+            arguments("zero", TWO, 0, invalid("min_active_members must be at least 1: 0")),
+            arguments("a value that overflows on the wire", ONE, -1, invalid("min_active_members must be at least 1: -1")),
+            arguments("raising above a group's size", ONE_LOST, 3, invalid("min_active_members is 3, but shard group sg0 has 2 members: it could never accept a write")),
+            arguments("raising above a group's active members", ONE_LOST, 2, Decision.refused(new LynseError.Conflict(
+                    "shard group sg0 has 1 active members, so with min_active_members 2 it would accept no writes: wait until its replicas are active"))),
+            arguments("raising with asynchronous replication", ASYNC, 2,
                     invalid("min_active_members is 2, but with write_mirror_replicas false no replica is ever active")));
 
     @ParameterizedTest(name = "{0}")
@@ -50,7 +50,7 @@ class MinActiveMembersTest {
                 .map(group -> new ShardGroupImage(group.id(), group.primary(), group.epoch(), group.version() + 1, group.replicas())).toList());
     }
 
-    /** A primary, or an operator, that looked at the minimum before would leave fewer than are needed now. */
+    /** A removal that was decided under the old minimum could leave fewer members than the new one requires. */
     @Test
     void whoAskedBeforeToHaveAReplicaMarkedStaleHasToLookAgain() {
         var asked = new Command.MarkStale(new ShardGroupId("sg0"), member("b"), new Epoch(1), 1);

@@ -8,7 +8,7 @@ import io.lynse.model.ShardGroupId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which coordinators there are. */
+/** Tests how coordinators are announced and retired. */
 class PresenceTest {
 
     private static final LeaseImage.Holder C1 = new LeaseImage.Holder("c1", "x");
@@ -32,7 +32,7 @@ class PresenceTest {
         assertThat(after(image, new Command.RetireCoordinator(C1, 2), announce(C1)).coordinators().keySet()).containsExactly(C1_AGAIN, C2, C1);
     }
 
-    /** Its own counter and a renewal every second must not wake all who wait for a newer image, or have every cache written. */
+    /** Announcements arrive every second. They must not wake everything that waits for a newer image, or cause every cache to be written. */
     @Test
     void theMetaEpochStays() {
         ClusterImage image = after(NOBODY, announce(C1), announce(C2), new Command.RetireCoordinator(C1, 1));
@@ -56,11 +56,11 @@ class PresenceTest {
     void theImageHoldsSoManyAndThoseGoOnAnnouncing() {
         ClusterImage image = NOBODY;
         for (int i = 0; i < Decision.COORDINATORS_MAX; i++) image = after(image, announce(new LeaseImage.Holder("c" + i, "x")));
-        assertThat(Decision.decide(image, announce(C2))).isEqualTo(new Decision.Refused(new LynseError.Conflict("there are 64 coordinators already")));
+        assertThat(Decision.decide(image, announce(C2))).isEqualTo(new Decision.Refused(new LynseError.Conflict("the cluster already has the maximum of 64 coordinators")));
         assertThat(after(image, announce(C1)).coordinators().get(C1)).isEqualTo(new CoordinatorImage(C1, "http://c1:1", 2));
     }
 
-    /** They announce themselves whoever leads. */
+    /** Any coordinator can announce itself, regardless of which one is the leader. */
     @Test
     void noLeaseIsNeeded() {
         ClusterImage led = NOBODY.apply(new MetadataRecord.LeaseChanged(new LeaseImage(LeaseEpoch.NONE.next(), C2, 0)));
@@ -74,7 +74,7 @@ class PresenceTest {
     private static ClusterImage after(ClusterImage image, Command... commands) {
         ClusterImage now = image;
         for (Command command : commands) {
-            if (!(Decision.decide(now, command) instanceof Decision.Accepted(var records))) throw new AssertionError("refused: " + command);
+            if (!(Decision.decide(now, command) instanceof Decision.Accepted(var records))) throw new AssertionError("rejected: " + command);
             for (MetadataRecord record : records) now = now.apply(record);
         }
         return now;

@@ -8,7 +8,7 @@ import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.ErrorDetail;
 import java.util.Optional;
 
-/** The one mapping between {@link LynseError} and gRPC: a status for any tool, the whole error in the trailer {@code lynse-error-bin}. */
+/** Maps between {@link LynseError} and gRPC. The status code serves generic tools, and the trailer {@code lynse-error-bin} carries the complete error. */
 public final class GrpcErrors {
 
     private static final Metadata.Key<ErrorDetail> DETAIL =
@@ -22,7 +22,7 @@ public final class GrpcErrors {
         return code(error).toStatus().withDescription(error.message()).asRuntimeException(trailers);
     }
 
-    /** The error that a member sent; empty when the failure is the transport's, so that the caller must judge it by its status. */
+    /** Returns the error that the peer sent. Returns empty for a transport failure, which the caller must classify by its status. */
     public static Optional<LynseError> fromGrpc(Throwable failure) {
         Metadata trailers = Status.trailersFromThrowable(failure);
         if (trailers == null) return Optional.empty();

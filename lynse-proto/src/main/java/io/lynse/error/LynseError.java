@@ -6,13 +6,13 @@ import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
 
-/** All that a caller can be told. A new case is worth adding only if callers should then act differently. */
+/** Every error that a caller can receive. A new case is worth adding only if callers should then act differently. */
 public sealed interface LynseError {
 
-    /** What happened, to whom, and what to do next; shown to people and matched by clients. */
+    /** Returns what failed, on what, and what to do next. The text is shown to users, and clients match on it. */
     String message();
 
-    /** The caller's mistake; {@code reason} names the field or the value. Nothing was changed. */
+    /** The request is invalid, and nothing was changed. The {@code reason} names the field or the value. */
     record InvalidArgument(String field, String reason) implements LynseError {
         @Override
         public String message() {
@@ -20,7 +20,11 @@ public sealed interface LynseError {
         }
     }
 
-    /** @param kind what is missing: {@code database}, {@code collection} */
+    /**
+     * The named object does not exist.
+     *
+     * @param kind the type of object, such as {@code database} or {@code collection}
+     */
     record NotFound(String kind, String name) implements LynseError {
         @Override
         public String message() {
@@ -35,7 +39,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** The caller's view of the group is older than this member's. Not appended. */
+    /** The caller's epoch is older than this member's. Nothing was appended. */
     record StaleEpoch(Epoch given, Epoch current) implements LynseError {
         @Override
         public String message() {
@@ -43,7 +47,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** This member does not lead the group in the epoch asked for. Not appended. */
+    /** This member is not the group's primary in the requested epoch. Nothing was appended. */
     record NotPrimary(ShardGroupId group, String reason) implements LynseError {
         @Override
         public String message() {
@@ -51,7 +55,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** Cannot be served now; a definite refusal, nothing was appended. */
+    /** The request cannot be served now. Nothing was appended. */
     record Unavailable(String reason, Duration retryAfter) implements LynseError {
         @Override
         public String message() {
@@ -59,7 +63,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** More work than the bounded queues take; a definite refusal, nothing was appended. */
+    /** A bounded queue or budget is full. Nothing was appended. */
     record Overloaded(String reason, Duration retryAfter) implements LynseError {
         @Override
         public String message() {
@@ -67,7 +71,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** Sent but not confirmed: it may have happened. */
+    /** The write was sent but not confirmed, so it may have been applied. */
     record OutcomeUnknown(String reason) implements LynseError {
         @Override
         public String message() {
@@ -75,7 +79,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** A read that was not answered in time: it changes nothing, so nothing is in doubt. */
+    /** A read timed out. Reads change nothing, so no outcome is in doubt. */
     record DeadlineExceeded(String reason) implements LynseError {
         @Override
         public String message() {
@@ -90,7 +94,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** A documented feature that is not built yet. */
+    /** The feature is documented but not implemented yet. */
     record Unsupported(String feature) implements LynseError {
         @Override
         public String message() {
@@ -98,7 +102,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** The request is well formed but does not fit what is there. */
+    /** The request is well formed but conflicts with the current state. */
     record Conflict(String reason) implements LynseError {
         @Override
         public String message() {
@@ -106,7 +110,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** A client's idempotency key names another request already. Nothing was changed. */
+    /** The idempotency key was already used for a different request. Nothing was changed. */
     record KeyReused() implements LynseError {
         @Override
         public String message() {
@@ -114,7 +118,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** An approximate index was asked for on a collection without rows. */
+    /** An approximate index was requested for a collection without rows. */
     record EmptyCollection(String name) implements LynseError {
         @Override
         public String message() {
@@ -129,7 +133,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** A batch over several groups that failed in some: every id stands in exactly one list. */
+    /** A batch that spans several groups failed in some of them. Every id is in exactly one of the lists. */
     record PartialWrite(String reason, List<RowId> written, List<RowId> refused, List<RowId> unknown) implements LynseError {
         public PartialWrite {
             written = List.copyOf(written);
@@ -143,7 +147,7 @@ public sealed interface LynseError {
         }
     }
 
-    /** Our own fault or the disk's. The details are in the log of the node, under the request's id. */
+    /** A bug or a disk failure. The node's log has the details under the request id. */
     record Internal(String reason) implements LynseError {
         @Override
         public String message() {

@@ -2,7 +2,7 @@ package io.lynse.error;
 
 import org.jspecify.annotations.Nullable;
 
-/** Carries a {@link LynseError} to the edge; the only exception that crosses features. It has no stack trace of its own. */
+/** Carries a {@link LynseError} to the HTTP or gRPC layer. It is the only exception that crosses feature boundaries, and has no stack trace of its own. */
 public final class LynseException extends RuntimeException {
 
     private final LynseError error;
@@ -21,8 +21,9 @@ public final class LynseException extends RuntimeException {
     }
 
     /**
-     * This failure of a later step, when an earlier one is done and stays so: what says that nothing was done becomes OutcomeUnknown.
-     * @param done for people, a whole sentence without its end
+     * Adapts this failure for a request whose earlier step has already taken effect. An error that implies that nothing was changed becomes OutcomeUnknown.
+     *
+     * @param done a description of the completed step, as a sentence without a full stop
      */
     public LynseException after(String done) {
         return switch (error) {

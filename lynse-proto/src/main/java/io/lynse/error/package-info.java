@@ -1,4 +1,4 @@
-/** The one closed list of errors, the exception that carries one, and its form in gRPC. */
+/** The closed list of errors, the exception that carries them, and their gRPC mapping. */
 @NullMarked
 package io.lynse.error;
 

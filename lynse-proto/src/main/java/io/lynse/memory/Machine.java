@@ -3,12 +3,12 @@ package io.lynse.memory;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** What this process has to share with others. */
+/** The resources of the machine on which this process runs. */
 public final class Machine {
 
     private Machine() {}
 
-    /** Memory of the machine, or what its container grants. */
+    /** Returns the machine's physical memory, or the container's memory limit. */
     public static long memoryBytes() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     }

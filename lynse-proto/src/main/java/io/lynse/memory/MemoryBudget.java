@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bytes of one kind of memory that requests may hold at once, over all of them. Who finds it full is refused and may come again:
- * waiting here would only hold more. Safe for use by several threads.
+ * Limits the bytes of one kind of memory that all requests together may hold. If the budget is exhausted, a request is rejected and can be retried. It does not wait, because waiting requests would hold even more memory.
+ * <p>This class is thread-safe.
  */
 public final class MemoryBudget {
 
@@ -18,19 +18,23 @@ public final class MemoryBudget {
     private final AtomicLong taken = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
 
-    /** @param kind of memory, for people: "outside the heap" */
+    /**
+     * Creates a budget.
+     *
+     * @param kind the kind of memory for error messages, such as "outside the heap"
+     */
     public MemoryBudget(String kind, long bytesMax) {
         if (bytesMax < 1) throw new IllegalArgumentException("a budget must be at least 1 byte: " + bytesMax);
         this.kind = kind;
         this.bytesMax = bytesMax;
     }
 
-    /** For what is bounded by other means. */
+    /** Returns a budget without a limit, for memory that is bounded by other means. */
     public static MemoryBudget unlimited() {
         return new MemoryBudget("", Long.MAX_VALUE);
     }
 
-    /** A share that holds nothing yet. */
+    /** Returns a new, empty share of this budget. */
     public Share share() {
         return new Share();
     }
@@ -39,12 +43,12 @@ public final class MemoryBudget {
         return bytesMax;
     }
 
-    /** Bytes held now. */
+    /** Returns the bytes that are currently in use. */
     public long taken() {
         return taken.get();
     }
 
-    /** How often a request was refused because this budget was full, or too small for it. */
+    /** Returns the number of requests that were rejected because this budget was exhausted or too small. */
     public long refused() {
         return refused.get();
     }
@@ -57,14 +61,18 @@ public final class MemoryBudget {
         }
     }
 
-    /** What one request holds. */
+    /** The part of the budget that one request holds. */
     public final class Share implements AutoCloseable {
 
         private final AtomicLong held = new AtomicLong();
 
         private Share() {}
 
-        /** @throws LynseException PayloadTooLarge if it could never fit; Overloaded if it does not fit now. Then nothing has changed */
+        /**
+         * Reserves more bytes. If this fails, the share is unchanged.
+         *
+         * @throws LynseException PayloadTooLarge if the share would exceed the whole budget; Overloaded if the bytes are not available now
+         */
         public void grow(long more) {
             long whole = held.get() + more;
             if (whole < 0 || whole > bytesMax) {
@@ -74,14 +82,14 @@ public final class MemoryBudget {
             if (!take(more)) {
                 refused.incrementAndGet();
                 throw new LynseException(new LynseError.Overloaded(
-                        "requests hold as much memory " + kind + " as they may (" + bytesMax + " bytes), try again", RETRY_AFTER));
+                        "the memory budget for requests " + kind + " is exhausted (" + bytesMax + " bytes); retry later", RETRY_AFTER));
             }
             held.addAndGet(more);
         }
 
-        /** Gives a part back. */
+        /** Releases some of the reserved bytes. */
         public void shrink(long less) {
-            if (less > held.get()) throw new IllegalStateException("more is given back than was taken");
+            if (less > held.get()) throw new IllegalStateException("Cannot release more bytes than were reserved");
             held.addAndGet(-less);
             taken.addAndGet(-less);
         }
@@ -90,7 +98,7 @@ public final class MemoryBudget {
             return held.get();
         }
 
-        /** Gives everything back; again: nothing. */
+        /** Releases all reserved bytes. Further calls have no effect. */
         @Override
         public void close() {
             taken.addAndGet(-held.getAndSet(0));

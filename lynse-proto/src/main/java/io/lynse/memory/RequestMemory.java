@@ -12,20 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one request holds, within the node's budgets: its body, what is made of it, and its answer. Small blocks lie on the heap,
- * large ones outside, where they do not count against the JVM's limit of direct memory and nobody has to collect them.
- *
- * <p>It is freed when the last who needs it lets go: whoever made it ({@link #close}) and those who {@linkplain #retain retained} it, such
- * as an entry that still waits to be applied when its request has given up. After that its blocks must not be touched.
- *
- * <p>Safe for use by several threads; of a block that grows, the one that has it grow.
+ * The memory that one request holds within the node's budgets: its body, the decoded data, and its response. Small blocks are on the heap. Large blocks are off-heap, where they neither count against the JVM's direct memory limit nor depend on garbage collection.
+ * <p>The memory is reference counted. It is freed once its creator has called {@link #close} and everything that {@linkplain #retain retained} it has released it. For example, an entry may still wait to be applied after its request has timed out. Freed blocks must not be accessed.
+ * <p>This class is thread-safe, but a growing block must be used by only one thread.
  */
 public final class RequestMemory implements AutoCloseable {
 
-    /** Larger blocks are outside the heap: from here on copying costs more than making and freeing a block there. */
+    /** Larger blocks are off-heap. Above this size, copying costs more than allocating and freeing an off-heap block. */
     public static final int HEAP_BLOCK_BYTES_MAX = 1 << 20;
 
-    /** One block is one buffer. */
+    /** A block must fit into one buffer. */
     public static final long BLOCK_BYTES_MAX = Integer.MAX_VALUE - 64L;
 
     private final MemoryBudget.@Nullable Share heap;
@@ -45,16 +41,16 @@ public final class RequestMemory implements AutoCloseable {
         offHeap = null;
     }
 
-    /** Memory that nobody bounds, all of it on the heap, so that nobody need free it: for small answers, tests and tools. */
+    /** Returns memory without a budget, for small responses, tests and tools. It is entirely on the heap and need not be freed. */
     public static RequestMemory unbounded() {
         return new RequestMemory();
     }
 
     /**
-     * A block of zeros, little-endian, from 0 to its capacity.
+     * Allocates a zeroed, little-endian block with position 0.
      *
-     * @throws LynseException        PayloadTooLarge if the budget could never hold it, Overloaded if it cannot now
-     * @throws IllegalStateException if the memory is free already: nobody would give the block back
+     * @throws LynseException PayloadTooLarge if the block can never fit the budget; Overloaded if it does not fit now
+     * @throws IllegalStateException if this memory is already freed, because the block would leak
      */
     public ByteBuffer allocate(long bytes) {
         if (bytes > BLOCK_BYTES_MAX) throw new LynseException(new LynseError.PayloadTooLarge(bytes, BLOCK_BYTES_MAX));
@@ -68,7 +64,7 @@ public final class RequestMemory implements AutoCloseable {
 
     private ByteBuffer outside(long bytes, MemoryBudget.Share share) {
         share.grow(bytes);
-        // Shared, because the threads of the log and of the engine read it; closed and not collected, because the heap does not feel its size.
+        // The arena is shared because log and engine threads read the block. It is closed explicitly, because off-heap memory does not trigger garbage collection.
         Arena arena = Arena.ofShared();
         try {
             ByteBuffer block = arena.allocate(bytes, Long.BYTES).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
@@ -76,21 +72,26 @@ public final class RequestMemory implements AutoCloseable {
                 blocks.add(new Block(block, arena));
             }
             return block;
-        } catch (OutOfMemoryError refused) { // the system has less than the budget says
+        } catch (OutOfMemoryError refused) { // the system has less memory than the budget allows
             arena.close();
             share.shrink(bytes);
-            throw new LynseException(new LynseError.Overloaded("the system has no memory for " + bytes + " bytes now", Duration.ofSeconds(1)), refused);
+            throw new LynseException(new LynseError.Overloaded("cannot allocate " + bytes + " bytes: the system is out of memory", Duration.ofSeconds(1)), refused);
         }
     }
 
-    /** A larger block with the bytes of this one before its position, standing behind them. The old one is freed. */
+    /** Allocates a larger block, copies the bytes before the old block's position, and frees the old block. The new block's position is after the copied bytes. */
     public ByteBuffer grown(ByteBuffer old, long bytes) {
         ByteBuffer larger = allocate(bytes).put(old.flip());
         free(old);
         return larger;
     }
 
-    /** Counts memory of the heap that is taken for the request. @throws LynseException as {@link #allocate}, IllegalStateException likewise */
+    /**
+     * Charges heap memory that was allocated for the request to the budget.
+     *
+     * @throws LynseException as {@link #allocate}
+     * @throws IllegalStateException if this memory is already freed
+     */
     public void countHeap(long bytes) {
         if (heap == null || bytes <= 0) return;
         synchronized (this) {
@@ -99,22 +100,22 @@ public final class RequestMemory implements AutoCloseable {
         }
     }
 
-    /** Heap that was counted and is free again. */
+    /** Returns previously charged heap memory to the budget. */
     public void uncountHeap(long bytes) {
         if (heap != null && bytes > 0) heap.shrink(bytes);
     }
 
-    /** Someone else needs the blocks, and will {@link #release} them. */
+    /** Adds a reference. The caller must {@link #release} it later. */
     public synchronized void retain() {
         refuseFreed();
         holders++;
     }
 
     private void refuseFreed() {
-        if (holders == 0) throw new IllegalStateException("the request's memory is free already");
+        if (holders == 0) throw new IllegalStateException("The request's memory has already been freed");
     }
 
-    /** Does work that needs the blocks until it is done, also when the request has given up meanwhile. */
+    /** Runs a task and keeps the blocks alive until it returns, even if the request ends in the meantime. */
     public <T> T held(Supplier<T> work) {
         retain();
         try {
@@ -127,7 +128,7 @@ public final class RequestMemory implements AutoCloseable {
     public void release() {
         List<Block> free;
         synchronized (this) {
-            if (holders == 0) throw new IllegalStateException("released more often than held");
+            if (holders == 0) throw new IllegalStateException("The request's memory was released more often than it was retained");
             if (--holders > 0) return;
             free = List.copyOf(blocks);
             blocks.clear();
@@ -137,13 +138,17 @@ public final class RequestMemory implements AutoCloseable {
         if (offHeap != null) offHeap.close();
     }
 
-    /** The request is over. */
+    /** Releases the request's own reference. */
     @Override
     public void close() {
         release();
     }
 
-    /** Gives one block back before the request is over. @throws IllegalArgumentException if it lies outside the heap and is no block of this memory */
+    /**
+     * Frees one block before the request ends.
+     *
+     * @throws IllegalArgumentException if the block is off-heap and does not belong to this memory
+     */
     public void free(ByteBuffer old) {
         if (!old.isDirect() || offHeap == null) {
             uncountHeap(old.capacity());
@@ -151,7 +156,7 @@ public final class RequestMemory implements AutoCloseable {
         }
         Block block;
         synchronized (this) {
-            block = blocks.stream().filter(known -> known.bytes == old).findFirst().orElseThrow(() -> new IllegalArgumentException("no block of this request"));
+            block = blocks.stream().filter(known -> known.bytes == old).findFirst().orElseThrow(() -> new IllegalArgumentException("The block does not belong to this request"));
             blocks.remove(block);
         }
         block.arena.close();

@@ -1,4 +1,4 @@
-/** How much memory there is, what requests may hold of it (a budget per kind of memory), and what one request has of them. */
+/** Memory accounting for requests: the machine's memory, a budget for each kind of memory, and each request's share of those budgets. */
 @NullMarked
 package io.lynse.memory;
 

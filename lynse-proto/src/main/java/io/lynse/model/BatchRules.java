@@ -5,20 +5,19 @@ import io.lynse.error.LynseException;
 import java.util.Arrays;
 import java.util.HashSet;
 
-/**
- * What a batch must be by itself, before it is held against the stored rows. Pure: equal on every member. Whoever splits a batch
- * checks it whole, too: one group would refuse its part while the others write theirs.
- */
+/** Validates a batch on its own, before it is checked against the stored rows. The checks are pure, so every member gets the same result. A caller that splits a batch must validate it first. Otherwise one group could reject its part while the others write theirs. */
 public final class BatchRules {
 
-    /** From here on a value rounds to infinity in float16. */
+    /** Values of this magnitude or more round to infinity in float16. */
     private static final float HALF_OVERFLOW = 65_520f;
 
     private BatchRules() {}
 
     /**
-     * @param stored how the collection keeps its vectors
-     * @throws LynseException InvalidArgument naming the first mistake
+     * Validates a batch.
+     *
+     * @param stored the collection's element type
+     * @throws LynseException InvalidArgument for the first violation
      */
     public static void check(RowBatch batch, ElementType stored) {
         int dimension = batch.vectors().dimension();
@@ -68,7 +67,7 @@ public final class BatchRules {
         for (int i = 0; i < elements; i++) {
             float value = vectors.data().getFloat(i * Float.BYTES);
             if (Math.abs(value) >= HALF_OVERFLOW) {
-                throw refused("vectors", "the value " + value + " of row " + i / vectors.dimension() + " is beyond float16");
+                throw refused("vectors", "the value " + value + " of row " + i / vectors.dimension() + " is out of range for float16");
             }
         }
     }

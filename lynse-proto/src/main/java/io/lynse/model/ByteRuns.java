@@ -5,16 +5,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * Bytes of one buffer in runs, one behind the other, whatever lies between them: the rows of a batch that go to one shard group, without a
- * copy of them. Like the buffer, which may lie outside the heap, they are never written to again.
- */
+/** A sequence of byte ranges (runs) of one buffer. It represents the rows of a batch that go to one shard group, without copying them. The buffer may be off-heap and must not be modified. */
 public final class ByteRuns {
 
     private static final int COPY_BYTES = 64 * 1024;
 
     private final ByteBuffer source;
-    private final int[] bounds; // of each run: where it begins, where it ends
+    private final int[] bounds; // the start and end offset of each run
     private final int size;
 
     private ByteRuns(ByteBuffer source, int[] bounds, int size) {
@@ -23,12 +20,12 @@ public final class ByteRuns {
         this.size = size;
     }
 
-    /** The buffer's bytes from position to limit. */
+    /** Returns a single run from the buffer's position to its limit. */
     public static ByteRuns of(ByteBuffer whole) {
         return new ByteRuns(whole, new int[] {whole.position(), whole.limit()}, whole.remaining());
     }
 
-    /** Gathers runs, and joins those that touch. */
+    /** Collects runs and merges adjacent ones. */
     public static final class Builder {
 
         private final ByteBuffer source;
@@ -36,13 +33,21 @@ public final class ByteRuns {
         private int filled;
         private int size;
 
-        /** @param runsMax how many times {@link #add} will be called, at most */
+        /**
+         * Creates a builder.
+         *
+         * @param runsMax the maximum number of calls to {@link #add}
+         */
         public Builder(ByteBuffer source, int runsMax) {
             this.source = source;
             this.bounds = new int[2 * runsMax];
         }
 
-        /** @throws ArithmeticException if all runs together are longer than a buffer can be */
+        /**
+         * Adds a run.
+         *
+         * @throws ArithmeticException if the total size exceeds the maximum size of a buffer
+         */
         public void add(int from, int length) {
             size = Math.addExact(size, length);
             if (filled > 0 && bounds[filled - 1] == from) {
@@ -58,12 +63,12 @@ public final class ByteRuns {
         }
     }
 
-    /** Bytes of all runs together. */
+    /** Returns the total number of bytes. */
     public int size() {
         return size;
     }
 
-    /** Writes them behind the buffer's position. */
+    /** Writes the bytes at the buffer's position and advances it. */
     public void writeTo(ByteBuffer out) {
         for (int i = 0; i < bounds.length; i += 2) {
             int length = bounds[i + 1] - bounds[i];
@@ -75,7 +80,7 @@ public final class ByteRuns {
         byte[] copied = new byte[Math.min(COPY_BYTES, size)];
         for (int i = 0; i < bounds.length; i += 2) {
             int count;
-            for (int at = bounds[i]; at < bounds[i + 1]; at += count) { // never beyond the end, which may be the largest int
+            for (int at = bounds[i]; at < bounds[i + 1]; at += count) { // never step past the end, which may be Integer.MAX_VALUE
                 count = Math.min(copied.length, bounds[i + 1] - at);
                 source.get(at, copied, 0, count);
                 out.write(copied, 0, count);

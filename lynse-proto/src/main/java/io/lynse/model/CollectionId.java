@@ -1,6 +1,6 @@
 package io.lynse.model;
 
-/** Identity of a collection. A dropped and re-created name gets a new one, so no old row can reappear. */
+/** The identity of a collection. A collection that is dropped and re-created gets a new id, so old rows cannot reappear. */
 public record CollectionId(long value) {
 
     public CollectionId {

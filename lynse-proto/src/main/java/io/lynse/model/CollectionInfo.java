@@ -3,15 +3,15 @@ package io.lynse.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection is, without counting anything.
+ * The definition of a collection, without statistics.
  *
- * @param dimension 0 until the first insert
- * @param indexMode the wanted index; null: none
+ * @param dimension the vector dimension, or 0 until the first insert
+ * @param indexMode the requested index, or null if there is none
  */
 public record CollectionInfo(
         CollectionId id, CollectionName name, int dimension, ElementType elementType, @Nullable String description, @Nullable IndexMode indexMode) {
 
-    /** The metric by which searches of this collection are ordered. */
+    /** Returns the metric that orders the search results of this collection. */
     public Metric metric() {
         return indexMode == null ? IndexMode.DEFAULT.metric() : indexMode.metric();
     }

@@ -6,26 +6,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection is asked to be.
+ * The requested definition of a new collection.
  *
- * @param dimension 0: the first insert fixes it
+ * @param dimension the vector dimension, or 0 to take it from the first insert
  */
 public record CollectionSpec(int dimension, ElementType elementType, @Nullable String description) {
 
-    /** Longest vector that a shard group holds. Whoever declares a collection must keep to it: no group could ever take a longer one. */
+    /** The maximum vector dimension of a shard group. It is enforced when a collection is created, because no group could store longer vectors. */
     public static final int DIMENSION_MAX = 16_384;
 
     public CollectionSpec {
         if (dimension < 0) throw new IllegalArgumentException("a dimension must not be negative: " + dimension);
     }
 
-    /** Why there can be no such collection; empty: there can. */
+    /** Returns why this definition is invalid, or empty if it is valid. */
     public Optional<LynseError> refusal() {
         if (dimension <= DIMENSION_MAX) return Optional.empty();
         return Optional.of(LynseError.invalid("dim", "dim must be at most " + DIMENSION_MAX + ", got " + dimension));
     }
 
-    /** @throws LynseException InvalidArgument: there can be no such collection */
+    /**
+     * Validates this definition.
+     *
+     * @throws LynseException InvalidArgument if it is invalid
+     */
     public void requirePossible() {
         refusal().ifPresent(error -> {
             throw new LynseException(error);

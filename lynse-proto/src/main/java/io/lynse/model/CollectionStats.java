@@ -3,14 +3,14 @@ package io.lynse.model;
 import java.util.List;
 
 /**
- * A collection counted at one moment.
+ * The statistics of a collection at one point in time.
  *
- * @param rows         stored rows, tombstoned ones included
- * @param largestIntId -1: none
- * @param rowsEver     rows ever inserted, compacted ones included
- * @param holdsTextIds whether a text id was ever stored
- * @param fieldNames   sorted; empty unless asked for
- * @param path         where it lies on the node; empty over several groups
+ * @param rows the stored rows, including those with a tombstone
+ * @param largestIntId the largest integer id, or -1 if there is none
+ * @param rowsEver the rows ever inserted, including those removed by compaction
+ * @param holdsTextIds whether a string id was ever stored
+ * @param fieldNames the sorted field names; empty unless requested
+ * @param path the collection's directory on the node; empty for statistics of several groups
  */
 public record CollectionStats(
         CollectionInfo info,
@@ -26,7 +26,7 @@ public record CollectionStats(
         fieldNames = List.copyOf(fieldNames);
     }
 
-    /** The highest number taken by any row, text rows counted; -1 when there are none. The next one up is free. */
+    /** Returns the highest integer id that is considered used, or -1 if there is none. Rows with string ids also use up a number. The next higher id is free. */
     public long maxId() {
         return Math.max(largestIntId, rowsEver - 1);
     }

@@ -3,18 +3,19 @@ package io.lynse.model;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
-/**
- * What the fields of a row must fulfil, as a client writes it behind {@code where} (wire contract 7.8). Whoever has the rows finds out
- * whether it means anything.
- */
+/** A filter on the fields of a row, as the client sent it in {@code where}. The node that holds the rows parses it. */
 public record Condition(String text) {
 
-    /** So that it fits into every message beside all else. */
+    /** This limit ensures that a condition fits into any message along with the other content. */
     public static final int CHARS_MAX = 256 * 1024;
 
-    /** @throws LynseException InvalidArgument when it is too long, or no text */
+    /**
+     * Validates the text.
+     *
+     * @throws LynseException InvalidArgument if it is too long or not valid Unicode
+     */
     public Condition {
-        if (text.length() > CHARS_MAX) throw invalid("has " + text.length() + " characters, at most " + CHARS_MAX + " are taken");
+        if (text.length() > CHARS_MAX) throw invalid("has " + text.length() + " characters, but the limit is " + CHARS_MAX);
         if (!RowId.isUnicode(text)) throw invalid("must be valid Unicode");
     }
 

@@ -1,14 +1,14 @@
 package io.lynse.model;
 
-/** What a member knows of its own copy of a shard group's data. */
+/** The integrity of a member's local data, as far as the member knows. */
 public enum CopyState {
-    /** Nothing is known to be wrong with it. */
+    /** The data is intact: no corruption is known. */
     WHOLE("whole"),
-    /** Some of it is not what was written. The log is: entries can be added and applied, and the rest can be read. */
+    /** Some data is corrupt, but the log is intact. Entries can be appended and applied, and the remaining data can be read. */
     DAMAGED("damaged"),
-    /** The log or the catalog is not what was written: nothing can be served from it. */
+    /** The log or the catalog is corrupt. The member serves nothing. */
     LOST("lost"),
-    /** A force failed. What is on disk behind the one before nobody knows until the process has started again; nothing is served meanwhile. */
+    /** An fsync failed, so the disk contents since the previous fsync are unknown. The member serves nothing until it restarts. */
     UNCERTAIN("uncertain");
 
     private final String text;
@@ -17,12 +17,12 @@ public enum CopyState {
         this.text = text;
     }
 
-    /** The name on the wire and on status pages. */
+    /** Returns the name used on the wire and on status pages. */
     public String text() {
         return text;
     }
 
-    /** @param text as {@link #text}; any other, an older node's silence too, is no damage */
+    /** Parses a {@link #text}. An unknown or empty value, such as from an older node, is treated as intact. */
     public static CopyState named(String text) {
         for (CopyState state : values()) {
             if (state.text.equals(text)) return state;

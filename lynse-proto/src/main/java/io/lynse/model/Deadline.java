@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** A point on this process's monotonic clock by which a request must be answered. */
+/** The point on this process's monotonic clock by which a request must complete. */
 public record Deadline(long atNanos, LongSupplier clock) {
 
     public static Deadline after(Duration time) {
@@ -27,7 +27,7 @@ public record Deadline(long atNanos, LongSupplier clock) {
         return remainingNanos() == 0;
     }
 
-    /** This deadline, or one that comes earlier. */
+    /** Returns the earlier of this deadline and the given duration from now. */
     public Deadline atMost(Duration time) {
         return time.toNanos() >= remainingNanos() ? this : after(time, clock);
     }

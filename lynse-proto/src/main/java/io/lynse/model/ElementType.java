@@ -1,6 +1,6 @@
 package io.lynse.model;
 
-/** How a vector's elements are laid out; always little-endian. */
+/** The encoding of a vector's elements, which is always little-endian. */
 public enum ElementType {
     FLOAT32(4, "float32"),
     FLOAT16(2, "float16");
@@ -13,12 +13,12 @@ public enum ElementType {
         this.text = text;
     }
 
-    /** Bytes of one element. */
+    /** Returns the size of one element in bytes. */
     public int bytes() {
         return bytes;
     }
 
-    /** The name in the public API. */
+    /** Returns the name used in the public API. */
     public String text() {
         return text;
     }

@@ -1,6 +1,6 @@
 package io.lynse.model;
 
-/** Primary epoch: fencing number of a shard group, raised at every promotion; a lower one is refused. */
+/** The primary epoch of a shard group. It increases with every promotion and serves as a fencing token: messages with a lower epoch are rejected. */
 public record Epoch(long value) implements Comparable<Epoch> {
 
     public static final Epoch NONE = new Epoch(0);

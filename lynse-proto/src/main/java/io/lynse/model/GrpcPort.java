@@ -1,6 +1,6 @@
 package io.lynse.model;
 
-/** The port rule: gRPC listens at the HTTP port + 10000, or - 10000 where that would pass 65535. */
+/** Maps between HTTP and gRPC ports. The gRPC port is the HTTP port plus 10000, or minus 10000 if the sum would exceed 65535. */
 public final class GrpcPort {
 
     private static final int DISTANCE = 10_000;
@@ -8,17 +8,25 @@ public final class GrpcPort {
 
     private GrpcPort() {}
 
-    /** @throws IllegalArgumentException if {@code httpPort} is no port */
+    /**
+     * Returns the gRPC port for an HTTP port.
+     *
+     * @throws IllegalArgumentException if {@code httpPort} is not a valid port
+     */
     public static int of(int httpPort) {
         if (httpPort < 1 || httpPort > HIGHEST) throw new IllegalArgumentException("not a port: " + httpPort);
         return httpPort + DISTANCE <= HIGHEST ? httpPort + DISTANCE : httpPort - DISTANCE;
     }
 
-    /** The lowest HTTP port that a gRPC port belongs to. @throws IllegalArgumentException if there is none */
+    /**
+     * Returns the lowest HTTP port that maps to a gRPC port.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     public static int httpPort(int grpcPort) {
         for (int httpPort : new int[] {grpcPort - DISTANCE, grpcPort + DISTANCE}) {
             if (httpPort >= 1 && httpPort <= HIGHEST && of(httpPort) == grpcPort) return httpPort;
         }
-        throw new IllegalArgumentException("no gRPC port: " + grpcPort);
+        throw new IllegalArgumentException("no HTTP port maps to gRPC port " + grpcPort);
     }
 }

@@ -3,11 +3,11 @@ package io.lynse.model;
 import io.lynse.model.field.FieldBlock;
 
 /**
- * The answer to one query, best first, ties by {@link RowId#ORDER}.
+ * The results of one query, best first, with ties ordered by {@link RowId#ORDER}.
  *
- * @param ids    one per hit
- * @param scores one per hit, in the metric's own sense (see {@link Metric})
- * @param fields one record per hit when asked for, else {@link FieldBlock#NONE}
+ * @param ids one id per hit
+ * @param scores one score per hit, as defined by the {@link Metric}
+ * @param fields one record per hit if fields were requested, otherwise {@link FieldBlock#NONE}
  */
 public record Hits(Ids ids, float[] scores, FieldBlock fields) {
 

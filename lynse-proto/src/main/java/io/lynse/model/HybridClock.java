@@ -4,9 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Hybrid logical clock: wall-clock milliseconds in the upper 48 bits, a counter in the lower 16. It never repeats and never
- * goes back, also when the wall clock does, and it stays ahead of every stamp it has been shown.
- * Safe for use by several threads. Source: Kulkarni et al., "Logical Physical Clocks", 2014.
+ * A hybrid logical clock, with wall-clock milliseconds in the upper 48 bits and a counter in the lower 16. Timestamps strictly increase, even if the wall clock goes back, and exceed every observed timestamp.
+ * <p>This class is thread-safe. See Kulkarni et al., "Logical Physical Clocks", 2014.
  */
 public final class HybridClock {
 
@@ -17,13 +16,13 @@ public final class HybridClock {
         this.wallMillis = wallMillis;
     }
 
-    /** The next stamp, greater than every one given or observed before. */
+    /** Returns a timestamp that is greater than all those returned or observed before. */
     public long next() {
         long now = wallMillis.getAsLong() << 16;
         return last.updateAndGet(previous -> Math.max(previous + 1, now));
     }
 
-    /** Makes every later stamp greater than this one, which another node gave. */
+    /** Ensures that all later timestamps are greater than the given one from another node. */
     public void observe(long stamp) {
         last.accumulateAndGet(stamp, Math::max);
     }

@@ -8,34 +8,37 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * A client's own name for one write, the same in each of its repeats: the header {@code Idempotency-Key}. A collection's keys are its
- * own: another collection, or a later one of the same name, does not know them.
+ * The value of the {@code Idempotency-Key} header, which identifies one write across a client's retries. Keys are scoped to a collection id, so they are not shared with another collection or a re-created one.
  *
- * @param text 1 to {@value #LENGTH_MAX} printable ASCII characters, taken as they are
+ * @param text 1 to {@value #LENGTH_MAX} printable ASCII characters, used verbatim
  */
 public record IdempotencyKey(String text) {
 
     public static final String HEADER = "Idempotency-Key";
     public static final int LENGTH_MAX = 255;
 
-    /** @throws LynseException InvalidArgument naming the header */
+    /**
+     * Validates the key.
+     *
+     * @throws LynseException InvalidArgument if the key is invalid
+     */
     public IdempotencyKey {
         if (text.isEmpty() || text.length() > LENGTH_MAX) {
-            throw refused("a key has 1 to " + LENGTH_MAX + " characters, not " + text.length());
+            throw refused("the key must have 1 to " + LENGTH_MAX + " characters, got " + text.length());
         }
-        if (!text.chars().allMatch(c -> c >= ' ' && c <= '~')) throw refused("a key has printable ASCII characters only");
+        if (!text.chars().allMatch(c -> c >= ' ' && c <= '~')) throw refused("the key must contain only printable ASCII characters");
     }
 
     /**
-     * The write id of the request with this key, or of a part of it.
+     * Returns the write id for the request with this key, or for one part of it.
      *
-     * @param part tells the request's entries apart; empty: there is one
+     * @param part distinguishes the entries of the request; empty if there is only one
      */
     public byte[] writeId(CollectionId collection, String part) {
         MessageDigest hash = RequestDigest.sha256();
         hash.update(ByteBuffer.allocate(Long.BYTES).putLong(0, collection.value()));
         hash.update(text.getBytes(StandardCharsets.US_ASCII));
-        hash.update((byte) 0); // ends the key, which has no such byte
+        hash.update((byte) 0); // terminates the key, which cannot contain this byte
         hash.update(part.getBytes(StandardCharsets.UTF_8));
         return Arrays.copyOf(hash.digest(), RequestId.WRITE_ID_BYTES);
     }

@@ -6,9 +6,8 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
- * Ids of the rows of one batch, in row order, in the form that costs least: a range, a packed array, or a list once a
- * text id is among them. The arrays are owned by the value: callers hand them over and do not write to them again.
- * <p>No method here is a default one: with one, {@link #NONE} and the forms would wait for each other when two threads load them first.
+ * The row ids of one batch, in row order and in the most compact form: a range, a packed array, or a list if any id is a string. The value owns its arrays, and callers must not modify them.
+ * <p>This interface has no default methods. With one, two threads could deadlock while initializing {@link #NONE} and the implementing classes.
  */
 public sealed interface Ids {
 
@@ -18,13 +17,17 @@ public sealed interface Ids {
 
     RowId get(int row);
 
-    /** Whether every id is an integer, so that {@link #intAt} may be asked. */
+    /** Returns whether every id is an integer, so that {@link #intAt} can be called. */
     boolean allInts();
 
-    /** The integer id of a row. @throws IllegalStateException if the row has a text id */
+    /**
+     * Returns the integer id of a row.
+     *
+     * @throws IllegalStateException if the row has a string id
+     */
     long intAt(int row);
 
-    /** The ids at the given rows, in that order. */
+    /** Returns the ids of the given rows, in that order. */
     Ids pick(int[] rows);
 
     List<RowId> toList();
@@ -155,7 +158,7 @@ public sealed interface Ids {
         return new Ints(values);
     }
 
-    /** The cheapest form of these ids. */
+    /** Returns the given ids in the most compact form. */
     static Ids of(List<RowId> values) {
         var ints = new long[values.size()];
         for (int row = 0; row < ints.length; row++) {

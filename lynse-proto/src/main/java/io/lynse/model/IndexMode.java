@@ -6,15 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A documented index mode, such as {@code HNSW-L2} or {@code FLAT-COS-PQ8} (wire contract 7.5).
+ * A documented index mode, such as {@code HNSW-L2} or {@code FLAT-COS-PQ8}.
  *
- * @param text what was asked for, as it was written; a bare family means its inner product
+ * @param text the mode as the client wrote it; a family without a metric is completed with inner product
  */
 public record IndexMode(String text, Family family, Metric metric) {
 
     public enum Family { FLAT, HNSW, DISKANN, IVF, SPANN }
 
-    /** What an unset index means. */
+    /** The mode of a collection without an index. */
     public static final IndexMode DEFAULT = new IndexMode("FLAT-IP", Family.FLAT, Metric.IP);
 
     private static final String DENSE = "IP|L2|COS|COSINE";
@@ -29,7 +29,7 @@ public record IndexMode(String text, Family family, Metric metric) {
     private static final Pattern METRIC = Pattern.compile(
             "JENSEN-SHANNON|BRAY-CURTIS|[A-Z0-9]+");
 
-    /** The mode that a text names, in any case; empty when it names none. */
+    /** Parses a mode, ignoring case. Returns empty if the text is not a valid mode. */
     public static Optional<IndexMode> parse(String given) {
         String text = given.strip().toUpperCase(Locale.ROOT);
         int dash = text.indexOf('-');
@@ -54,7 +54,7 @@ public record IndexMode(String text, Family family, Metric metric) {
         return Metric.named(metric.group()).map(found -> new IndexMode(dash < 0 ? name + "-IP" : given.strip(), family, found));
     }
 
-    /** Whether searches walk a graph over the vectors themselves, once it is built: HNSW by IP, L2 or cosine. */
+    /** Returns whether searches use a graph over the full-precision vectors once it is built. That is the case for HNSW with IP, L2 or cosine. */
     public boolean walksGraph() {
         return family == Family.HNSW && !text.toUpperCase(Locale.ROOT).endsWith("-SQ8") && switch (metric) {
             case IP, L2, COSINE -> true;
@@ -62,7 +62,7 @@ public record IndexMode(String text, Family family, Metric metric) {
         };
     }
 
-    /** Whether the family finds neighbours approximately, once it is built. */
+    /** Returns whether searches are approximate once the index is built. */
     public boolean approximate() {
         return family != Family.FLAT;
     }

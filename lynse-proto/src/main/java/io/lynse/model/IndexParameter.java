@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A parameter of an index build, with the families that it is for and what it may be (wire contract 7.5). */
+/** An index build parameter, with its valid range and the index families to which it applies. */
 public enum IndexParameter {
-    /** Links of a node of the graph on its upper levels, twice as many on the lowest. */
+    /** The number of neighbors per node on the upper levels of the graph. The lowest level has twice as many. */
     M(1, 512, Family.HNSW),
-    /** Candidates that are kept while the links of a new node are chosen. */
+    /** The number of candidates considered when choosing the neighbors of a new node. */
     EF_CONSTRUCTION(1, 3_200, Family.HNSW),
-    /** Candidates that a search keeps at least. */
+    /** The minimum number of candidates that a search keeps. */
     EF_SEARCH(1, Integer.MAX_VALUE, Family.HNSW),
     MAX_LEVEL(1, Integer.MAX_VALUE, Family.HNSW),
     R(1, Integer.MAX_VALUE, Family.DISKANN),
@@ -38,7 +38,7 @@ public enum IndexParameter {
         this.families = Set.of(families);
     }
 
-    /** One that is no whole number. */
+    /** Declares a real-valued parameter. */
     IndexParameter(Family family) {
         whole = false;
         least = 0;
@@ -46,7 +46,7 @@ public enum IndexParameter {
         families = Set.of(family);
     }
 
-    /** As clients write it. */
+    /** Returns the name that clients use. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -63,13 +63,13 @@ public enum IndexParameter {
         return whole;
     }
 
-    /** Whether the parameter may have the value: a whole number within its bounds; or any finite one that is not too small. */
+    /** Returns whether the value is valid: an integer within the bounds or, for a real-valued parameter, a finite number of at least the minimum. */
     boolean allows(Object value) {
         if (!whole) return value instanceof Number number && number.doubleValue() >= REAL_MIN && Double.isFinite(number.doubleValue());
         return (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() >= least && ((Number) value).longValue() <= largest;
     }
 
-    /** For whoever sent something else. */
+    /** Describes the valid values, for error messages. */
     String demand() {
         return whole ? text() + " must be an integer between " + least + " and " + largest : text() + " must be a finite value >= " + REAL_MIN;
     }

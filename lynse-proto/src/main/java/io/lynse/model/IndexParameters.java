@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was given for the build of an index; what was not has the default of the index.
+ * The parameters of an index build. A parameter that is missing has the index's default.
  *
- * @param values each an Integer, or a Double where the parameter is no whole number; each within its bounds
+ * @param values values within their bounds; Integers, or Doubles for real-valued parameters
  */
 public record IndexParameters(Map<IndexParameter, Number> values) {
 
@@ -27,10 +27,10 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     }
 
     /**
-     * Those of the mode's own family. Those of others are ignored, as the contract has it.
+     * Parses the parameters of the mode's index family. Parameters of other families are ignored, as the API contract requires.
      *
-     * @param given by name, as sent; null values count as not given
-     * @throws LynseException InvalidArgument, naming a parameter that no index has, or one with a value that it cannot have
+     * @param given the parameters by name, as sent; a null value counts as missing
+     * @throws LynseException InvalidArgument for an unknown parameter or an invalid value
      */
     public static IndexParameters of(IndexMode mode, Map<String, ? extends @Nullable Object> given) {
         var values = new EnumMap<IndexParameter, Number>(IndexParameter.class);
@@ -43,13 +43,13 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
         return new IndexParameters(values);
     }
 
-    /** A whole number. */
+    /** Returns the value of an integer parameter, or the default if it is missing. */
     public int whole(IndexParameter parameter, int otherwise) {
         Number value = values.get(parameter);
         return value == null ? otherwise : value.intValue();
     }
 
-    /** By name, in the order of {@link IndexParameter}. */
+    /** Returns the values by name, in the order of {@link IndexParameter}. */
     public Map<String, Number> byName() {
         var out = new LinkedHashMap<String, Number>();
         values.forEach((parameter, value) -> out.put(parameter.text(), value));

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a score means (wire contract 7.4). Inner product: higher is better. Every other is a distance: lower is better. */
+/** The measure by which search results are scored. For inner product, higher is better. All other metrics are distances, for which lower is better. */
 public enum Metric {
     IP("INNER_PRODUCT", "INNER", "DOT"),
     L2("L2SQ", "L2_SQUARED", "EUCLIDEAN"),
@@ -30,7 +30,7 @@ public enum Metric {
         this.aliases = Set.of(aliases);
     }
 
-    /** The metric of a name or alias, in any case. */
+    /** Returns the metric with the given name or alias, ignoring case. */
     public static Optional<Metric> named(String name) {
         String upper = name.strip().toUpperCase(Locale.ROOT);
         return Arrays.stream(values()).filter(metric -> metric.name().equals(upper) || metric.aliases.contains(upper)).findFirst();
@@ -41,14 +41,14 @@ public enum Metric {
     }
 
     /**
-     * Orders scores best first. NaN, which is no score, comes last.
+     * Orders scores best first, with NaN last.
      *
-     * @return negative if {@code a} is better, positive if {@code b} is, 0 on a tie
+     * @return a negative number if {@code a} is better, a positive number if {@code b} is better, and 0 for a tie
      */
     public int compareScores(float a, float b) {
         boolean aIsNone = Float.isNaN(a);
         if (aIsNone || Float.isNaN(b)) return Boolean.compare(aIsNone, Float.isNaN(b));
-        if (a == b) return 0; // -0.0 and 0.0 are one score
+        if (a == b) return 0; // -0.0 and 0.0 are equal scores
         return (a > b) == higherIsBetter() ? -1 : 1;
     }
 }

@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import java.util.regex.Pattern;
 
-/** What may be the name of a database or a collection (wire contract 2.5). Names become folder names: nothing else gets by. */
+/** Validates database and collection names. Names become directory names, so only safe characters are allowed. */
 public final class Names {
 
     private static final int LENGTH_MAX = 128;
@@ -12,12 +12,20 @@ public final class Names {
 
     private Names() {}
 
-    /** The trimmed name. @throws LynseException InvalidArgument if it is none */
+    /**
+     * Returns the trimmed database name.
+     *
+     * @throws LynseException InvalidArgument if the name is invalid
+     */
     public static String database(String name) {
         return checked("database_name", "database name", name);
     }
 
-    /** The trimmed name. @throws LynseException InvalidArgument if it is none */
+    /**
+     * Returns the trimmed collection name.
+     *
+     * @throws LynseException InvalidArgument if the name is invalid
+     */
     public static String collection(String name) {
         return checked("collection_name", "collection name", name);
     }

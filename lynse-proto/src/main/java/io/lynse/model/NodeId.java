@@ -2,7 +2,7 @@ package io.lynse.model;
 
 import java.util.Comparator;
 
-/** Identity of a node, stored in its data directory. An address is no identity: a wiped disk comes back with another one. */
+/** The identity of a node, stored in its data directory. An address does not identify a node: after its disk is wiped, a node returns with a new id. */
 public record NodeId(String value) {
 
     public static final Comparator<NodeId> ORDER = Comparator.comparing(NodeId::value);

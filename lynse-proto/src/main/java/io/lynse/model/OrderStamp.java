@@ -3,11 +3,10 @@ package io.lynse.model;
 import java.util.Comparator;
 
 /**
- * Order of first insert: the hybrid clock of whoever accepted the request, then the place in the request.
- * A row keeps it through every upsert. Head, tail, query and paging follow it, on one node and over groups alike.
+ * A row's position in insertion order. A row keeps its stamp across upserts. Head, tail, query and paging use this order, both on one node and across shard groups.
  *
- * @param clock see {@link HybridClock}
- * @param place from 0, position of the row in its request
+ * @param clock the {@link HybridClock} timestamp of the node that accepted the request
+ * @param place the row's position in its request, from 0
  */
 public record OrderStamp(long clock, int place) implements Comparable<OrderStamp> {
 

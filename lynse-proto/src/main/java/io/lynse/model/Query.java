@@ -4,20 +4,22 @@ import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One nearest-neighbour query.
+ * A nearest-neighbor query.
  *
- * @param vector    as long as the collection's dimension, finite
- * @param options   what to return
+ * @param vector the query vector, with the collection's dimension and finite elements
+ * @param options the search options
  */
 public record Query(float[] vector, Options options) {
 
     /**
-     * @param k          most hits to return, at least 0
-     * @param withFields whether each hit carries its fields
-     * @param beam       candidates an approximate index keeps; 0: its own setting
-     * @param threshold  when present, only hits at least this good
-     * @param metric     by which hits are scored; null: the collection's own
-     * @param where      what the fields of a hit fulfil; null: anything
+     * The options of a search.
+     *
+     * @param k the maximum number of hits, at least 0
+     * @param withFields whether each hit includes its fields
+     * @param beam the number of candidates that an approximate index keeps, or 0 for the index's own setting
+     * @param threshold if present, the worst score that a hit may have
+     * @param metric the metric for scoring, or null for the collection's metric
+     * @param where the filter on the fields of a hit, or null for no filter
      */
     public record Options(int k, boolean withFields, int beam, OptionalDouble threshold, @Nullable Metric metric, @Nullable Condition where) {
         public Options {

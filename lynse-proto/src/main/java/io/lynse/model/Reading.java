@@ -5,23 +5,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one request reads, and what must be told with its answer. A node that stands alone confirms everything by itself, and need not look
- * at it. Safe for use by several threads.
+ * The read options of one request, and whether its response must be marked as unconfirmed. A standalone node can ignore them, because its reads need no confirmation.
+ * <p>This class is thread-safe.
  */
 public final class Reading {
 
     public enum Consistency {
-        /** Every acknowledged write is seen, unless the primary was superseded unawares, or the answer says that it is unconfirmed. */
+        /** The read sees every acknowledged write, unless the primary was replaced without knowing it, or the response is marked as unconfirmed. */
         DEFAULT,
-        /** Every acknowledged write is seen, or the read fails. */
+        /** The read sees every acknowledged write, or fails. */
         STRONG
     }
 
-    /** Who answers. Strong reads are the primary's, whoever is named here. */
+    /** Which members may serve the read. Strong reads always go to the primary. */
     public enum From {
-        /** The primary; other active members when it is silent. */
+        /** The primary, or another in-sync member if the primary is unresponsive. */
         PRIMARY,
-        /** Any active member, which has its answer confirmed: load spreads over all of them. */
+        /** Any in-sync member, which spreads the load. A replica confirms the read with the primary. */
         ANY
     }
 
@@ -34,7 +34,7 @@ public final class Reading {
         this.from = from;
     }
 
-    /** As a request reads that asks for nothing special. */
+    /** Returns the context of a request without read options. */
     public static Reading usual() {
         return new Reading(Consistency.DEFAULT, From.PRIMARY);
     }
@@ -47,12 +47,16 @@ public final class Reading {
         return from;
     }
 
-    /** A part of the answer may lack what was acknowledged. @param why for people; of several the first is told */
+    /**
+     * Records that part of the response may lack acknowledged writes.
+     *
+     * @param why a human-readable reason; only the first one is kept
+     */
     public void unconfirmed(String why) {
         unconfirmed.compareAndSet(null, why);
     }
 
-    /** Why the answer may lack what was acknowledged; empty: it does not. */
+    /** Returns why the response may lack acknowledged writes, or empty if it is confirmed. */
     public Optional<String> unconfirmed() {
         return Optional.ofNullable(unconfirmed.get());
     }

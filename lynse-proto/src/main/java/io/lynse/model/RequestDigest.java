@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
-/** What a write asks for, as 64 bits of a SHA-256: two requests under one key are the same if these are. Never 0. */
+/** Computes a digest of a write request's content: 64 bits of a SHA-256 hash, never 0. Two requests with the same idempotency key are considered identical if their digests are equal. */
 public final class RequestDigest {
 
     private final MessageDigest hash = sha256();
@@ -14,7 +14,11 @@ public final class RequestDigest {
 
     private RequestDigest() {}
 
-    /** @param batch a whole request, as the client sent it */
+    /**
+     * Returns the digest of an add or upsert.
+     *
+     * @param batch the complete request, as the client sent it
+     */
     public static long of(RowBatch batch) {
         Vectors vectors = batch.vectors();
         var digest = new RequestDigest().text(batch.kind().name()).text(vectors.encoding().text());
@@ -22,12 +26,16 @@ public final class RequestDigest {
         return digest.ids(batch.ids()).bytes(batch.fields().bytes()).result();
     }
 
-    /** Of a request that sets or lifts tombstones. */
+    /** Returns the digest of a request that sets or removes tombstones. */
     public static long of(Ids ids, boolean deleted) {
         return new RequestDigest().text(deleted ? "DELETE" : "RESTORE").ids(ids).result();
     }
 
-    /** Of some rows of a request. @param rows their places in it */
+    /**
+     * Returns the digest of a part of a request.
+     *
+     * @param rows the positions of the part's rows in the request
+     */
     public static long ofPart(long request, int[] rows) {
         var digest = new RequestDigest().number(request);
         for (int row : rows) digest.number(row);
@@ -42,7 +50,7 @@ public final class RequestDigest {
         }
     }
 
-    /** Every id, whatever form the list has: a range is the same as the list of its numbers. */
+    /** Hashes every id regardless of representation, so that a range and the equivalent list have the same digest. */
     private RequestDigest ids(@Nullable Ids ids) {
         if (ids == null) return number(-1);
         number(ids.size());
@@ -80,6 +88,6 @@ public final class RequestDigest {
 
     private long result() {
         long digest = ByteBuffer.wrap(hash.digest()).getLong();
-        return digest == 0 ? 1 : digest; // 0 stands for no key
+        return digest == 0 ? 1 : digest; // 0 means that the request has no key
     }
 }

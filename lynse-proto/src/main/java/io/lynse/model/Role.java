@@ -2,11 +2,11 @@ package io.lynse.model;
 
 import java.util.Locale;
 
-/** What a node is. */
+/** The role of a node. */
 public enum Role {
-    /** Never joined a cluster: its own authority. */
+    /** The node has never joined a cluster, and orders its own writes. */
     STANDALONE,
-    /** Its view names it as the primary, whether or not it may write already. */
+    /** The node's view names it as the primary. It may not be allowed to write yet. */
     PRIMARY,
     REPLICA;
 
@@ -18,7 +18,7 @@ public enum Role {
         return REPLICA;
     }
 
-    /** As probes and metrics name it. */
+    /** Returns the name used in probes and metrics. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

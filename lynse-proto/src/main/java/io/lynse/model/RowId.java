@@ -4,13 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/** Public id of a row: a non-negative integer or a non-empty text. {@code 5} and {@code "5"} are different ids. */
+/** The public id of a row: a non-negative integer or a non-empty string. {@code 5} and {@code "5"} are different ids. */
 public sealed interface RowId {
 
-    /** Integers numerically, then texts by their UTF-8 bytes: the tie rule of every search. */
+    /** Orders integers numerically, followed by strings by their UTF-8 bytes. Every search breaks ties in this order. */
     Comparator<RowId> ORDER = RowId::compare;
 
-    /** Longest text id of a row, in bytes of UTF-8: what fits into one Lucene term. A longer one may be asked for; no row has it. */
+    /** The maximum length of a stored string id in UTF-8 bytes, so that it fits into one Lucene term. A longer id can be looked up, but matches no row. */
     int TEXT_BYTES_MAX = 32_766 - 1;
 
     record IntId(long value) implements RowId {
@@ -27,7 +27,7 @@ public sealed interface RowId {
     record TextId(String value) implements RowId {
         public TextId {
             if (value.isEmpty()) throw new IllegalArgumentException("string IDs cannot be empty");
-            if (!isUnicode(value)) throw new IllegalArgumentException("string IDs must be valid Unicode"); // else two ids could share their UTF-8 bytes
+            if (!isUnicode(value)) throw new IllegalArgumentException("string IDs must be valid Unicode"); // otherwise two ids could have the same UTF-8 bytes
         }
 
         @Override
@@ -44,15 +44,15 @@ public sealed interface RowId {
         return new TextId(value);
     }
 
-    /** Whether a row can have this id; every integer will do. */
+    /** Returns whether this id is short enough to be stored. Integer ids always are. */
     default boolean fitsRow() {
-        // A char takes at most three bytes, so most texts need no encoding to be known to fit.
+        // A char takes at most three bytes, so most strings need not be encoded for this check.
         return !(this instanceof TextId(String value))
                 || value.length() * 3L <= TEXT_BYTES_MAX
                 || value.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX;
     }
 
-    /** Whether a text has a form in UTF-8: no half of a surrogate pair stands alone. */
+    /** Returns whether a string can be encoded as UTF-8, that is, whether it has no unpaired surrogate. */
     static boolean isUnicode(String text) {
         for (int i = 0; i < text.length(); i++) {
             char unit = text.charAt(i);

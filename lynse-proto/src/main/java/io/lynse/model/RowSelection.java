@@ -3,18 +3,18 @@ package io.lynse.model;
 /** Which rows a read returns, and in which order. */
 public sealed interface RowSelection {
 
-    /** These rows, in this order. */
+    /** The rows with these ids, in this order. */
     record ById(Ids ids) implements RowSelection {}
 
-    /** The first {@code n} by order stamp, tombstoned ones included. */
+    /** The first {@code n} rows in insertion order, including rows with a tombstone. */
     record Head(int n) implements RowSelection {}
 
-    /** The last {@code n} by order stamp, ascending, tombstoned ones included. */
+    /** The last {@code n} rows, in ascending insertion order, including rows with a tombstone. */
     record Tail(int n) implements RowSelection {}
 
-    /** Every tombstoned row, by order stamp. */
+    /** All rows with a tombstone, in insertion order. */
     record Deleted() implements RowSelection {}
 
-    /** Every row whose fields fulfil a condition, by order stamp, tombstoned ones included. */
+    /** All rows whose fields match a condition, in insertion order, including rows with a tombstone. */
     record Where(Condition condition) implements RowSelection {}
 }

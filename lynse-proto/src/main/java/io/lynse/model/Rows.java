@@ -3,12 +3,12 @@ package io.lynse.model;
 import io.lynse.model.field.FieldBlock;
 
 /**
- * Stored rows, in the order that was asked for.
+ * Stored rows, in the requested order.
  *
- * @param ids     one per row
- * @param vectors one per row, float32; zero rows when left out
- * @param fields  one record per row; {@link FieldBlock#NONE} when left out or when no row has any
- * @param stamps  one per row
+ * @param ids one id per row
+ * @param vectors one float32 vector per row; empty if vectors were not requested
+ * @param fields one record per row; {@link FieldBlock#NONE} if fields were not requested or no row has any
+ * @param stamps one order stamp per row
  */
 public record Rows(Ids ids, Vectors vectors, FieldBlock fields, OrderStamp[] stamps) {
 

@@ -1,6 +1,6 @@
 package io.lynse.model;
 
-/** Name of a shard group, as in {@code cluster.json}. */
+/** The name of a shard group, as in {@code cluster.json}. */
 public record ShardGroupId(String value) {
 
     public ShardGroupId {

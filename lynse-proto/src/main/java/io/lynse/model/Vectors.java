@@ -3,10 +3,7 @@ package io.lynse.model;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/**
- * {@code count} vectors of {@code dimension} elements, row after row, little-endian. The buffer belongs to the value: it is
- * never written to again, and its position and limit enclose exactly the elements. It may lie outside the heap.
- */
+/** A matrix of {@code count} vectors with {@code dimension} elements each, row-major and little-endian. The value owns the buffer, which may be off-heap and must not be modified. Its position and limit enclose exactly the elements. */
 public record Vectors(int count, int dimension, ElementType encoding, ByteBuffer data) {
 
     public Vectors {
@@ -28,24 +25,24 @@ public record Vectors(int count, int dimension, ElementType encoding, ByteBuffer
         return new Vectors(rows.length, dimension, ElementType.FLOAT32, data.flip());
     }
 
-    /** Bytes of one row. */
+    /** Returns the size of one row in bytes. */
     public int rowBytes() {
         return dimension * encoding.bytes();
     }
 
-    /** The elements of one row, as stored. */
+    /** Returns the elements of one row in their stored encoding. */
     public ByteBuffer rowData(int row) {
         return data.slice(row * rowBytes(), rowBytes()).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The elements of some rows, as stored, in that order. */
+    /** Returns the elements of the given rows in their stored encoding, in that order. */
     public ByteRuns bytes(int[] rows) {
         var runs = new ByteRuns.Builder(data, rows.length);
         for (int row : rows) runs.add(row * rowBytes(), rowBytes());
         return runs.build();
     }
 
-    /** One row, widened to float32. */
+    /** Returns one row, widened to float32. */
     public float[] row(int row) {
         var elements = new float[dimension];
         copyRow(row, elements);
@@ -63,7 +60,7 @@ public record Vectors(int count, int dimension, ElementType encoding, ByteBuffer
         }
     }
 
-    /** Row of the first component that is NaN or infinite; -1 when all are finite. */
+    /** Returns the first row that has a NaN or infinite element, or -1 if all elements are finite. */
     public int firstNonFiniteRow() {
         for (int row = 0; row < count; row++) {
             int from = row * rowBytes();

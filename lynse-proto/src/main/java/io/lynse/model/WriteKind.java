@@ -1,9 +1,9 @@
 package io.lynse.model;
 
-/** What a write does with an id that is there already. */
+/** How a write treats an id that already exists. */
 public enum WriteKind {
-    /** Refuses the whole batch when an id exists, tombstoned ones included. */
+    /** Rejects the whole batch if any id exists, even with a tombstone. */
     ADD,
-    /** Replaces in place, appends what is new, revives what was deleted; absent fields keep the stored ones. */
+    /** Replaces existing rows in place, appends new rows, and restores deleted rows. A row with absent fields keeps its stored fields. */
     UPSERT
 }

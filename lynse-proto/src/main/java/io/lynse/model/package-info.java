@@ -1,4 +1,4 @@
-/** The words both services share: ids, positions, vectors, fields and hits as small immutable values. */
+/** The small immutable values that both services share: ids, log positions, vectors, fields and search hits. */
 @NullMarked
 package io.lynse.model;
 

@@ -13,20 +13,17 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A protobuf message, some of whose fields of type {@code bytes} are large. They are written and read here, beside protobuf, which copies
- * to the heap whatever is not there: its {@code ByteString} stands on an array alone. On the wire there is no difference.
- */
+/** A protobuf message with large {@code bytes} fields, which this class reads and writes without protobuf. Protobuf would copy off-heap data to the heap, because its {@code ByteString} is backed by an array. The wire format is the same. */
 public final class BulkMessage {
 
-    /** A large field; an empty one is not written, as in proto3. */
+    /** A large field. As in proto3, an empty field is not written. */
     public record Part(int number, ByteRuns bytes) {
         public Part(int number, ByteBuffer bytes) {
             this(number, ByteRuns.of(bytes));
         }
     }
 
-    /** What {@link #split} found: the message without the large fields, and each of them, as a view; empty if it was not there. */
+    /** The result of {@link #split}: the message without its large fields, and a view of each large field. The view of a missing field is empty. */
     public record Split(byte[] head, List<ByteBuffer> parts) {}
 
     private static final int VARINT_BITS_MAX = 64;
@@ -34,7 +31,11 @@ public final class BulkMessage {
     private final MessageLite head;
     private final List<Part> parts;
 
-    /** @param head the message without the large fields */
+    /**
+     * Creates a message.
+     *
+     * @param head the message without its large fields
+     */
     public BulkMessage(MessageLite head, List<Part> parts) {
         this.head = head;
         this.parts = List.copyOf(parts);
@@ -44,7 +45,7 @@ public final class BulkMessage {
         this(whole, List.of());
     }
 
-    /** Bytes on the wire. */
+    /** Returns the serialized size in bytes. */
     public long size() {
         long size = head.getSerializedSize();
         for (Part part : parts) size += size(part);
@@ -56,7 +57,7 @@ public final class BulkMessage {
         return bytes == 0 ? 0 : CodedOutputStream.computeTagSize(part.number) + CodedOutputStream.computeUInt32SizeNoTag(bytes) + (long) bytes;
     }
 
-    /** Writes {@link #size} bytes behind the buffer's position. */
+    /** Writes {@link #size} bytes at the buffer's position and advances it. */
     public void writeTo(ByteBuffer out) {
         try {
             write(out, head::writeTo);
@@ -66,7 +67,7 @@ public final class BulkMessage {
                 part.bytes.writeTo(out);
             }
         } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible); // nothing here does I/O
+            throw new UncheckedIOException(impossible); // writing to a buffer does no I/O
         }
     }
 
@@ -100,11 +101,11 @@ public final class BulkMessage {
     }
 
     /**
-     * Takes a message apart without copying its large fields.
+     * Splits a serialized message without copying its large fields.
      *
-     * @param message from position to limit, which stay
-     * @param numbers of the large fields; one that comes twice counts the second time, as everywhere in protobuf
-     * @throws InvalidProtocolBufferException if the bytes are no message
+     * @param message the bytes from position to limit; the buffer's position is not changed
+     * @param numbers the numbers of the large fields; if one occurs twice, the last value wins, as in protobuf
+     * @throws InvalidProtocolBufferException if the bytes are not a valid message
      */
     public static Split split(ByteBuffer message, int... numbers) throws InvalidProtocolBufferException {
         ByteBuffer in = message.slice().order(ByteOrder.LITTLE_ENDIAN);
@@ -144,9 +145,9 @@ public final class BulkMessage {
         return -1;
     }
 
-    /** Bytes of the field behind its tag; the input then stands before them. */
+    /** Returns the length of the field's remaining content after its tag, and positions the input at that content. */
     private static int length(long tag, ByteBuffer in) throws InvalidProtocolBufferException {
-        if (tag >>> 32 != 0 || WireFormat.getTagFieldNumber((int) tag) == 0) throw new InvalidProtocolBufferException("an impossible tag");
+        if (tag >>> 32 != 0 || WireFormat.getTagFieldNumber((int) tag) == 0) throw new InvalidProtocolBufferException("invalid field tag");
         long length = switch (WireFormat.getTagWireType((int) tag)) {
             case WireFormat.WIRETYPE_VARINT -> {
                 varint(in);
@@ -155,20 +156,20 @@ public final class BulkMessage {
             case WireFormat.WIRETYPE_FIXED64 -> Long.BYTES;
             case WireFormat.WIRETYPE_FIXED32 -> Integer.BYTES;
             case WireFormat.WIRETYPE_LENGTH_DELIMITED -> varint(in);
-            default -> throw new InvalidProtocolBufferException("an impossible wire type");
+            default -> throw new InvalidProtocolBufferException("invalid wire type");
         };
-        if (length < 0 || length > in.remaining()) throw new InvalidProtocolBufferException("the message ends early");
+        if (length < 0 || length > in.remaining()) throw new InvalidProtocolBufferException("the message is truncated");
         return (int) length;
     }
 
     private static long varint(ByteBuffer in) throws InvalidProtocolBufferException {
         long value = 0;
         for (int shift = 0; shift < VARINT_BITS_MAX; shift += 7) {
-            if (!in.hasRemaining()) throw new InvalidProtocolBufferException("the message ends early");
+            if (!in.hasRemaining()) throw new InvalidProtocolBufferException("the message is truncated");
             byte next = in.get();
             value |= (long) (next & 0x7F) << shift;
             if (next >= 0) return value;
         }
-        throw new InvalidProtocolBufferException("a varint without end");
+        throw new InvalidProtocolBufferException("malformed varint");
     }
 }

@@ -5,21 +5,28 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Cuts what is written into chunks, and gives each away, in an array of its own, as soon as it is full. For one thread. */
+/**
+ * An output stream that splits its bytes into chunks. Each chunk has its own array and is passed to a sink as soon as it is full.
+ * <p>This class is not thread-safe.
+ */
 public final class ChunkStream extends OutputStream {
 
-    /** Whom the chunks are for. What it throws comes out of the write that filled the chunk. */
+    /** Receives the chunks. An exception from the sink propagates to the write that filled the chunk. */
     public interface Sink {
         void take(ByteString chunk) throws IOException;
     }
 
     private final int chunkBytesMax;
     private final Sink sink;
-    private long left; // that no chunk has been made for
+    private long left; // bytes for which no chunk has been allocated yet
     private byte[] chunk = new byte[0];
     private int used;
 
-    /** @param bytes that will be written: the last chunk is full, too, when they are */
+    /**
+     * Creates a stream.
+     *
+     * @param bytes the total number of bytes that will be written, which determines the size of the last chunk
+     */
     public ChunkStream(long bytes, int chunkBytesMax, Sink sink) {
         this.left = bytes;
         this.chunkBytesMax = chunkBytesMax;
@@ -45,7 +52,7 @@ public final class ChunkStream extends OutputStream {
     }
 
     private void begin() {
-        if (left == 0) throw new IllegalStateException("more is written than was announced");
+        if (left == 0) throw new IllegalStateException("More bytes were written than declared");
         chunk = new byte[(int) Math.min(left, chunkBytesMax)];
         left -= chunk.length;
         used = 0;

@@ -7,7 +7,7 @@ import io.lynse.wire.v1.ErrorDetail;
 import io.lynse.wire.v1.KeyReused;
 import java.time.Duration;
 
-/** {@link LynseError} as it travels in gRPC trailers and in write results. */
+/** Converts {@link LynseError} to and from the protobuf form used in gRPC trailers and write results. */
 public final class ErrorWire {
 
     private ErrorWire() {}
@@ -65,7 +65,7 @@ public final class ErrorWire {
                     detail.getPartialWrite().getWrittenList().stream().map(Wire::id).toList(),
                     detail.getPartialWrite().getRefusedList().stream().map(Wire::id).toList(),
                     detail.getPartialWrite().getUnknownList().stream().map(Wire::id).toList());
-            case ERROR_NOT_SET -> new LynseError.Internal("an error of a newer version, unknown here");
+            case ERROR_NOT_SET -> new LynseError.Internal("unknown error type; the sender may run a newer version");
         };
     }
 }

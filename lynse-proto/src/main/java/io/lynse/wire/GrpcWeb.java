@@ -16,40 +16,43 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC's calls in bodies of HTTP/1.1, for where gRPC's own port cannot be reached: the frames and names of gRPC-Web (PROTOCOL-WEB.md of
- * gRPC). A request's body is its messages, an answer's is its messages and then the trailers, which say how the call ended.
+ * Carries gRPC calls in HTTP/1.1 bodies, for networks in which the gRPC port is unreachable. It uses the framing and names of gRPC-Web (PROTOCOL-WEB.md in the gRPC repository). A request body contains the messages. A response body contains the messages, followed by trailers with the call's status.
  *
  * <pre>{@code
- * frame := flags (1 byte: 0 a message, 0x80 the trailers), length (4 bytes, big-endian), that many bytes
+ * frame := flags (1 byte: 0 for a message, 0x80 for trailers), length (4 bytes, big-endian), payload
  * }</pre>
  */
 public final class GrpcWeb {
 
-    /** Before {@code /package.Service/Method}. */
+    /** The path prefix before {@code /package.Service/Method}. */
     public static final String PATH = "/internal/grpc";
 
     public static final String CONTENT_TYPE = "application/grpc-web+proto";
 
-    /** Header that says how long the caller waits. */
+    /** The header that carries the caller's timeout. */
     public static final String TIMEOUT = "grpc-timeout";
 
-    /** As for gRPC itself (shard.proto). */
+    /** The same limit as for native gRPC (see shard.proto). */
     public static final int MESSAGE_BYTES_MAX = 4 << 20;
 
     private static final int TRAILERS = 0x80;
     private static final int HEAD_BYTES = 5;
-    private static final long MILLIS_MAX = 99_999_999; // eight digits, by the protocol
+    private static final long MILLIS_MAX = 99_999_999; // the protocol allows eight digits
 
     private GrpcWeb() {}
 
-    /** @param trailers whether these are the trailers, and not a message */
+    /**
+     * One frame of a body.
+     *
+     * @param trailers true for the trailers, false for a message
+     */
     public record Frame(boolean trailers, byte[] bytes) {
 
         public static Frame message(byte[] bytes) {
             return new Frame(false, bytes);
         }
 
-        /** How a call ended. Of the trailers those in bytes go along: our errors are one. */
+        /** Returns the trailers frame for a call's status. Only binary trailers are included; the Lynse error is one of them. */
         public static Frame end(Status status, @Nullable Metadata trailers) {
             var text = new StringBuilder("grpc-status:").append(status.getCode().value()).append("\r\n");
             if (status.getDescription() != null) text.append("grpc-message:").append(escaped(status.getDescription())).append("\r\n");
@@ -62,11 +65,15 @@ public final class GrpcWeb {
             return new Frame(true, text.toString().getBytes(StandardCharsets.US_ASCII));
         }
 
-        /** The next frame; null: there is none. @throws IOException if the body ends inside one, or it is none, or a message above {@code bytesMax} */
+        /**
+         * Reads the next frame, or returns null at the end of the body.
+         *
+         * @throws IOException if the frame is truncated, malformed, or larger than {@code bytesMax}
+         */
         public static @Nullable Frame read(InputStream body, int bytesMax) throws IOException {
             int flags = body.read();
             if (flags < 0) return null;
-            if (flags != 0 && flags != TRAILERS) throw new IOException("a frame cannot begin with " + flags);
+            if (flags != 0 && flags != TRAILERS) throw new IOException("invalid gRPC-Web frame flags: " + flags);
             int length = new DataInputStream(body).readInt();
             if (length < 0 || length > bytesMax) throw new FrameTooLargeException(Integer.toUnsignedLong(length), bytesMax);
             byte[] bytes = body.readNBytes(length);
@@ -83,7 +90,11 @@ public final class GrpcWeb {
             body.write(bytes);
         }
 
-        /** What the trailers say. @throws IOException if they make no sense */
+        /**
+         * Parses this trailers frame into the call's status.
+         *
+         * @throws IOException if the trailers are malformed
+         */
         public StatusException ended() throws IOException {
             Status status = null;
             String message = null;
@@ -91,7 +102,7 @@ public final class GrpcWeb {
             try {
                 for (String line : new String(bytes, StandardCharsets.US_ASCII).split("\r\n")) {
                     int colon = line.indexOf(':');
-                    if (colon < 0) throw new IOException("no trailer: " + line);
+                    if (colon < 0) throw new IOException("malformed trailer line: " + line);
                     String name = line.substring(0, colon);
                     String value = line.substring(colon + 1).strip();
                     if (name.equals("grpc-status")) status = Status.fromCodeValue(Integer.parseInt(value));
@@ -99,21 +110,25 @@ public final class GrpcWeb {
                     else if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) more.put(binary(name), Base64.getDecoder().decode(value));
                 }
             } catch (IllegalArgumentException garbled) {
-                throw new IOException("trailers that cannot be read", garbled);
+                throw new IOException("malformed gRPC-Web trailers", garbled);
             }
-            if (status == null) throw new IOException("trailers without a status");
+            if (status == null) throw new IOException("the trailers have no grpc-status");
             return status.withDescription(message).asException(more);
         }
     }
 
-    /** For {@link #TIMEOUT}: rounded up, because a call without time is refused before it is made. */
+    /** Formats a {@link #TIMEOUT} value. It is rounded up, because a call with a zero timeout would be rejected immediately. */
     public static String timeout(Duration left) {
         return Math.min(MILLIS_MAX, left.plusNanos(999_999).toMillis()) + "m";
     }
 
-    /** @throws IllegalArgumentException saying what was expected */
+    /**
+     * Parses a {@link #TIMEOUT} value.
+     *
+     * @throws IllegalArgumentException if the value is malformed
+     */
     public static Duration timeout(String header) {
-        if (!header.matches("[0-9]{1,8}[HMSmun]")) throw new IllegalArgumentException("up to eight digits and a unit, such as 5000m for five seconds: " + header);
+        if (!header.matches("[0-9]{1,8}[HMSmun]")) throw new IllegalArgumentException("expected up to eight digits and a unit, such as 5000m for five seconds: " + header);
         long count = Long.parseLong(header.substring(0, header.length() - 1));
         return switch (header.charAt(header.length() - 1)) {
             case 'H' -> Duration.ofHours(count);
@@ -129,7 +144,7 @@ public final class GrpcWeb {
         return Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER);
     }
 
-    /** Printable ASCII stays as it is, so that people can read it too. */
+    /** Percent-encodes a status message. Printable ASCII is kept, so that the message stays readable. */
     private static String escaped(String text) {
         var out = new StringBuilder(text.length());
         for (byte next : text.getBytes(StandardCharsets.UTF_8)) {

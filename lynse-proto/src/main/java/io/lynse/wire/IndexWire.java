@@ -6,7 +6,7 @@ import io.lynse.model.IndexParameters;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The parameters of an index as a message: one field each, under the parameter's own name. */
+/** Converts index parameters to and from a protobuf message that has one field of the same name per parameter. */
 public final class IndexWire {
 
     private IndexWire() {}
@@ -19,8 +19,10 @@ public final class IndexWire {
     }
 
     /**
-     * @param mode decides which of them count
-     * @throws io.lynse.error.LynseException InvalidArgument, naming one that is out of its bounds
+     * Decodes the parameters.
+     *
+     * @param mode determines which parameters apply
+     * @throws io.lynse.error.LynseException InvalidArgument if a parameter is out of range
      */
     public static IndexParameters parameters(IndexMode mode, io.lynse.wire.v1.IndexParameters message) {
         var given = new HashMap<String, Object>();

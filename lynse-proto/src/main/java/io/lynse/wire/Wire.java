@@ -38,10 +38,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Messages to records and back. Large parts (vectors, fields) on the heap are wrapped, not copied: a record made from a message shares
- * its bytes, and a message made from a record shares the record's. What may lie outside the heap goes as {@link BulkMessage}.
- */
+/** Converts between protobuf messages and model records. Large heap data, such as vectors and fields, is wrapped rather than copied, so a message and its record share their bytes. Data that may be off-heap is sent as a {@link BulkMessage}. */
 public final class Wire {
 
     private Wire() {}
@@ -58,7 +55,11 @@ public final class Wire {
         return out.build();
     }
 
-    /** @throws IllegalArgumentException if an id is none, or if more than one form is used */
+    /**
+     * Decodes ids.
+     *
+     * @throws IllegalArgumentException if an id is invalid, or if the message uses more than one representation
+     */
     public static Ids ids(io.lynse.wire.v1.Ids ids) {
         int forms = (ids.hasRange() ? 1 : 0) + (ids.getIntsCount() > 0 ? 1 : 0) + (ids.getMixedCount() > 0 ? 1 : 0);
         if (forms > 1) throw new IllegalArgumentException("ids must have exactly one form");
@@ -99,17 +100,17 @@ public final class Wire {
         };
     }
 
-    /** The log entry of a batch that comes without a client's key. */
+    /** Returns the log entry for a batch without an idempotency key. */
     public static WriteRows writeRows(CollectionId collection, RowBatch batch, long stampClock, byte[] writeId) {
         return writeRows(collection, batch, stampClock, new RequestId(writeId, 0));
     }
 
-    /** The log entry of a batch, as one message on the heap. */
+    /** Returns the log entry for a batch, as one message on the heap. */
     public static WriteRows writeRows(CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
         return rowsHead(collection, batch, stampClock, request).setVectors(bytes(batch.vectors().data())).setFields(bytes(batch.fields().bytes())).build();
     }
 
-    /** The log entry of a batch, whose vectors and fields stay where they are. */
+    /** Returns the log entry for a batch, without copying its vectors and fields. */
     public static BulkMessage rowsEntry(CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
         return new BulkMessage(rowsHead(collection, batch, stampClock, request).build(), List.of(
                 new BulkMessage.Part(WriteRows.VECTORS_FIELD_NUMBER, batch.vectors().data()),
@@ -117,8 +118,9 @@ public final class Wire {
     }
 
     /**
-     * The log entry of some rows of a batch, which keep their places in the client's request.
-     * @param rows ascending
+     * Returns the log entry for some rows of a batch. The rows keep their positions in the client's request.
+     *
+     * @param rows the row indexes, in ascending order
      */
     public static BulkMessage rowsEntry(CollectionId collection, RowBatch batch, int[] rows, long stampClock, RequestId request) {
         if (rows.length == batch.count()) return rowsEntry(collection, batch, stampClock, request);
@@ -162,7 +164,11 @@ public final class Wire {
                 .build();
     }
 
-    /** @param ids that the request's rows get; null: it names them itself */
+    /**
+     * Returns the log entry that claims an idempotency key.
+     *
+     * @param ids the ids generated for the request's rows, or null if the request has its own ids
+     */
     public static ClaimKey claimKey(RequestId request, Ids.@Nullable Range ids) {
         var out = ClaimKey.newBuilder().setWriteId(ByteString.copyFrom(request.writeId())).setRequestDigest(request.digest());
         if (ids != null) out.setIds(range(ids));
@@ -177,21 +183,33 @@ public final class Wire {
         return new Ids.Range(ids.getStart(), ids.getCount());
     }
 
-    /** A log entry of rows. @param head all but its vectors and fields, which are views */
+    /**
+     * A parsed log entry of rows. The vectors and fields are views of the payload.
+     *
+     * @param head the entry without its vectors and fields
+     */
     public record RowsEntry(WriteRows head, ByteBuffer vectors, ByteBuffer fields) {}
 
-    /** Takes an entry apart without copying its vectors and fields. */
+    /** Parses an entry without copying its vectors and fields. */
     public static RowsEntry rowsEntry(ByteBuffer payload) throws InvalidProtocolBufferException {
         BulkMessage.Split split = BulkMessage.split(payload, WriteRows.VECTORS_FIELD_NUMBER, WriteRows.FIELDS_FIELD_NUMBER);
         return new RowsEntry(WriteRows.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
     }
 
-    /** @throws IllegalArgumentException or FieldFormatException if the parts do not fit each other */
+    /**
+     * Decodes a batch.
+     *
+     * @throws IllegalArgumentException or FieldFormatException if the parts of the message are inconsistent
+     */
     public static RowBatch rowBatch(WriteRows rows) {
         return rowBatch(new RowsEntry(rows, rows.getVectors().asReadOnlyByteBuffer(), rows.getFields().asReadOnlyByteBuffer()));
     }
 
-    /** @throws IllegalArgumentException or FieldFormatException if the parts do not fit each other */
+    /**
+     * Decodes a batch.
+     *
+     * @throws IllegalArgumentException or FieldFormatException if the parts of the entry are inconsistent
+     */
     public static RowBatch rowBatch(RowsEntry entry) {
         WriteRows rows = entry.head();
         WriteKind kind = switch (rows.getKind()) {
@@ -240,9 +258,13 @@ public final class Wire {
         return UnsafeByteOperations.unsafeWrap(data);
     }
 
-    /** @throws IllegalArgumentException if the bytes are no whole number of floats */
+    /**
+     * Decodes a float32 vector.
+     *
+     * @throws IllegalArgumentException if the size is not a multiple of four bytes
+     */
     public static float[] vector(ByteString data) {
-        if (data.size() % Float.BYTES != 0) throw new IllegalArgumentException("a vector has " + data.size() + " bytes");
+        if (data.size() % Float.BYTES != 0) throw new IllegalArgumentException("a vector's size must be a multiple of 4 bytes, got " + data.size() + " bytes");
         var vector = new float[data.size() / Float.BYTES];
         data.asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
         return vector;
@@ -277,7 +299,7 @@ public final class Wire {
             case TAIL -> new RowSelection.Tail(request.getTail());
             case DELETED -> new RowSelection.Deleted();
             case WHERE -> new RowSelection.Where(new Condition(request.getWhere()));
-            case WHICH_NOT_SET -> throw new IllegalArgumentException("no rows were named");
+            case WHICH_NOT_SET -> throw new IllegalArgumentException("the request has no row selection");
         };
     }
 
@@ -285,7 +307,7 @@ public final class Wire {
         return rowsHead(rows).setVectors(bytes(rows.vectors().data())).setFields(bytes(rows.fields().bytes())).build();
     }
 
-    /** The same message, whose vectors and fields stay where they are. */
+    /** Returns the same message as {@code rows}, without copying the vectors and fields. */
     public static BulkMessage rowsReply(Rows rows) {
         return new BulkMessage(rowsHead(rows).build(), List.of(
                 new BulkMessage.Part(RowsReply.VECTORS_FIELD_NUMBER, rows.vectors().data()),
@@ -298,10 +320,14 @@ public final class Wire {
         return out;
     }
 
-    /** An answer of rows. @param head all but its vectors and fields, which are views */
+    /**
+     * A parsed reply with rows. The vectors and fields are views of the payload.
+     *
+     * @param head the reply without its vectors and fields
+     */
     public record RowsAnswer(RowsReply head, ByteBuffer vectors, ByteBuffer fields) {}
 
-    /** Takes an answer apart without copying its vectors and fields. */
+    /** Parses a reply without copying its vectors and fields. */
     public static RowsAnswer rowsAnswer(ByteBuffer reply) throws InvalidProtocolBufferException {
         BulkMessage.Split split = BulkMessage.split(reply, RowsReply.VECTORS_FIELD_NUMBER, RowsReply.FIELDS_FIELD_NUMBER);
         return new RowsAnswer(RowsReply.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
@@ -336,7 +362,7 @@ public final class Wire {
                 .build();
     }
 
-    /** Of a collection that nobody can count now. */
+    /** Returns the state of a collection whose statistics are unavailable. */
     public static CollectionState state(CollectionInfo info) {
         var out = CollectionState.newBuilder()
                 .setCollectionId(info.id().value())

@@ -1,4 +1,4 @@
-/** Generated messages to model records and back; the only code that sees both. */
+/** Conversions between generated protobuf messages and model records. This is the only code that uses both. */
 @NullMarked
 package io.lynse.wire;
 

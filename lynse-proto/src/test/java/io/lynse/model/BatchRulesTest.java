@@ -20,10 +20,10 @@ class BatchRulesTest {
             arguments(named(Ids.of(List.of(RowId.of(1), RowId.of("x".repeat(32_766))))), ElementType.FLOAT32, "string IDs cannot exceed 32765 bytes"),
             arguments(batch(null, new float[0]), ElementType.FLOAT32, "vector dimension must be between 1 and 16384, got 0"),
             arguments(batch(null, new float[16_385]), ElementType.FLOAT32, "vector dimension must be between 1 and 16384, got 16385"),
-            arguments(batch(null, new float[] {1, 2}, new float[] {3, -65_520}), ElementType.FLOAT16, "the value -65520.0 of row 1 is beyond float16"));
+            arguments(batch(null, new float[] {1, 2}, new float[] {3, -65_520}), ElementType.FLOAT16, "the value -65520.0 of row 1 is out of range for float16"));
 
     @ParameterizedTest
-    @FieldSource("REFUSED")
+    @FieldSource("REJECTED")
     void refuses(RowBatch batch, ElementType stored, String message) {
         assertThatThrownBy(() -> BatchRules.check(batch, stored)).isInstanceOf(LynseException.class).hasMessage(message);
     }

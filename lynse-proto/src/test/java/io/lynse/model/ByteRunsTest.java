@@ -21,7 +21,7 @@ class ByteRunsTest {
             int length = 100_000;
             byte[] last = {1, 2, 3};
             file.write(ByteBuffer.wrap(last), end - last.length);
-            ByteBuffer longest = file.map(MapMode.READ_ONLY, 0, end); // of a file without blocks: it takes addresses, no memory
+            ByteBuffer longest = file.map(MapMode.READ_ONLY, 0, end); // the file is sparse, so the mapping uses address space but no memory
             var out = new ByteArrayOutputStream();
             ByteRuns.of(longest.position(end - length)).writeTo(out);
             assertThat(out.size()).isEqualTo(length);

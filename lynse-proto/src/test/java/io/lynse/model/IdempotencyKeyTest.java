@@ -51,7 +51,7 @@ class IdempotencyKeyTest {
         assertThat(id).isNotEqualTo(new IdempotencyKey("k").writeId(new CollectionId(2), "p"));
         assertThat(id).isNotEqualTo(new IdempotencyKey("k").writeId(ONE, "q"));
         assertThat(id).isNotEqualTo(new IdempotencyKey("l").writeId(ONE, "p"));
-        assertThat(new IdempotencyKey("kp").writeId(ONE, "")).isNotEqualTo(id); // where the key ends is told
+        assertThat(new IdempotencyKey("kp").writeId(ONE, "")).isNotEqualTo(id); // the end of the key is delimited
     }
 
     @Test

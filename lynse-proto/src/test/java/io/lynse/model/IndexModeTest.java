@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table of wire contract 7.5, written out. */
+/** Tests every index mode of the API contract. */
 class IndexModeTest {
 
     private static final Map<String, Metric> DENSE = Map.of("IP", Metric.IP, "L2", Metric.L2, "COS", Metric.COSINE, "COSINE", Metric.COSINE);

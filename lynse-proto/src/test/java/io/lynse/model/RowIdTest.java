@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class RowIdTest {
 
-    /** Ascending. U+FF5E sorts before U+1F600 in UTF-8, but behind it in UTF-16. */
+    /** Ids in ascending order. U+FF5E sorts before U+1F600 in UTF-8, but after it in UTF-16. */
     private static final List<RowId> ORDERED = List.of(
             RowId.of(0),
             RowId.of(2),

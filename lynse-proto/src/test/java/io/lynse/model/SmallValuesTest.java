@@ -64,7 +64,7 @@ class SmallValuesTest {
         var clock = new HybridClock(() -> 1_000);
         clock.observe(2_000L << 16);
         assertThat(clock.next()).isEqualTo((2_000L << 16) + 1);
-        clock.observe(5); // older: changes nothing
+        clock.observe(5); // an older timestamp has no effect
         assertThat(clock.next()).isEqualTo((2_000L << 16) + 2);
     }
 

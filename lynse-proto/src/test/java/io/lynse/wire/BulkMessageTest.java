@@ -46,7 +46,7 @@ class BulkMessageTest {
         var runs = new ByteRuns.Builder(source, 4);
         runs.add(100_000, 90_000);
         runs.add(7, 3);
-        runs.add(10, 2); // touches the one before
+        runs.add(10, 2); // adjacent to the previous run
         runs.add(0, 0);
         var expected = new ByteArrayOutputStream();
         expected.write(vectors, 100_000, 90_000);
@@ -91,7 +91,7 @@ class BulkMessageTest {
         assertThat(BulkMessage.split(ByteBuffer.allocate(0), 1).head()).isEmpty();
     }
 
-    /** Never anything but a refusal, whatever the bytes are: and what is taken apart is what protobuf reads. */
+    /** Mutated bytes must either be rejected, or be split into the same content that protobuf parses. */
     @Test
     void brokenBytesAreRefused() {
         byte[] good = RowsReply.newBuilder().setDimension(3).addStampClocks(1).addStampPlaces(300).setVectors(ByteString.copyFrom(bytes(40))).build().toByteArray();
@@ -106,7 +106,7 @@ class BulkMessageTest {
                 assertThat(split.parts().getFirst()).as("seed %d", seed).isEqualTo(read.getVectors().asReadOnlyByteBuffer());
                 assertThat(RowsReply.parseFrom(split.head())).as("seed %d", seed).isEqualTo(read.toBuilder().clearVectors().build());
             } catch (InvalidProtocolBufferException refused) {
-                // By one of the two, which is as good as by both: nobody goes on without parsing the rest.
+                // A rejection by either parser is enough, because callers always parse the head after splitting.
             }
         }
         assertThatThrownBy(() -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0x32, 5, 1}), VECTORS)).isInstanceOf(InvalidProtocolBufferException.class);

@@ -1,4 +1,4 @@
-/** One shard node: the engine on the network. */
+/** The shard node, which serves the storage engine over the network. */
 @NullMarked
 package io.lynse.shard;
 

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeCopy implements AutoCloseable {
 
-    private static final Duration RETRY_AFTER = Duration.ofMinutes(1); // it has to be replaced
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(1); // Long, because the data must be rebuilt first.
 
-    private volatile OpenedDirectory opened; // changes with the lock of this
+    private volatile OpenedDirectory opened; // Written only while holding this object's lock.
     private @Nullable IncomingCopy incoming;
     private boolean closed;
 
@@ -143,22 +143,23 @@ public final class NodeCopy implements AutoCloseable {
         OpenedDirectory now = opened;
         GivenUp bad = now.givenUp();
         Store store = now.store();
-        if (bad != null) throw cannotGive("its copy was given up: " + bad.reason());
+        if (bad != null) throw cannotGive("its data is marked for rebuild: " + bad.reason());
         if (store == null) throw cannotGive(String.valueOf(now.quarantine()));
         return store.snapshots.lease("node " + taker);
     }
 
     private static LynseException cannotGive(String reason) {
-        return new LynseException(new LynseError.Unavailable("this node cannot give its files: " + reason, RETRY_AFTER));
+        return new LynseException(new LynseError.Unavailable("this node cannot provide a snapshot: " + reason, RETRY_AFTER));
     }
 
     /**
-     * The place for a copy of another member's checkpoint, which this node goes on without meanwhile.
-     * @throws LynseException Conflict: another copy is on its way
+     * Returns a receiver that stages another member's snapshot. This node keeps using its current data in the meantime.
+     *
+     * @throws LynseException Conflict if another snapshot is already being received
      */
     public synchronized IncomingCopy incoming() {
         requireOpen();
-        if (incoming != null) throw new LynseException(new LynseError.Conflict("another copy is on its way into " + opened.directory().path()));
+        if (incoming != null) throw new LynseException(new LynseError.Conflict("another snapshot is already being received into " + opened.directory().path()));
         OpenedDirectory.Ways ways = opened.ways();
         LongSupplier room = () -> ways.settings().space().freeBytes() - ways.settings().effectiveWatermarks().hardFreeBytes();
         incoming = new IncomingCopy(opened.directory(), ways.format(), room, this::incomingIsOver);
@@ -169,21 +170,19 @@ public final class NodeCopy implements AutoCloseable {
         incoming = null;
     }
 
-    /** Keeps that in mind, durably when it returns. What is here stays as it is, is served as before, and its log is not trimmed. */
+    /** Durably marks this node's data for rebuild. The data is unchanged and is still served, and the log is no longer trimmed. */
     public synchronized void giveUp(GivenUp why) {
         requireOpen();
         opened = opened.givenUp(why);
     }
 
     /**
-     * Replaces the whole copy by the one that was fetched and verified, and goes on with that: as a member, whatever it was before. Node id and
-     * membership stay. A crash leaves the one or the other.
+     * Replaces all of this node's data with a fetched and verified snapshot. The engine then continues as a shard group member, whatever it was before. The node id and membership are kept. After a crash, the node has either all old or all new data.
      *
-     * <p>While it lasts everything answers Unavailable. Reads under way end with what they use, or with Unavailable. {@link #log} is another one
-     * afterwards: who listened to the old one, or registered with it, does so again.
+     * <p>During the installation, all calls fail with Unavailable. Reads in progress either finish on the old data or fail with Unavailable. {@link #log} returns a new object afterwards, so listeners and followers must register again.
      *
-     * @throws IllegalStateException         if it was not verified
-     * @throws java.io.UncheckedIOException  if the disk refuses: before the decision nothing is changed, else this is quarantined until a restart goes on
+     * @throws IllegalStateException if the snapshot has not been verified
+     * @throws java.io.UncheckedIOException on an I/O error. Before the commit point, nothing has changed. After it, the engine is quarantined until a restart completes the installation.
      */
     public synchronized void install(IncomingCopy fetched) {
         requireOpen();
@@ -191,7 +190,7 @@ public final class NodeCopy implements AutoCloseable {
         fetched.close();
         OpenedDirectory before = opened;
         IncomingCopy.replacement(before.directory()).decide();
-        opened = before.withoutStore("this node's copy is being replaced by that of another member; if this stays so, restart the node and see its log");
+        opened = before.withoutStore("this node's data is being replaced with a snapshot from another member; if this persists, check the node's log and restart it");
         if (before.store() != null) before.store().closeForGood();
         opened = opened.replaced();
     }

@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A data directory that is ours, and what is in it: a store, or the reason why its copy serves nothing.
+ * A locked data directory with either its open store or the reason why it is quarantined.
  *
- * @param store      null: the copy is damaged on which all depend, or is being replaced
- * @param quarantine why, for people; null: there is a store
- * @param givenUp    what is kept in mind of the copy; null: nothing
+ * @param store the store, or null if the log or catalog is corrupt or the data is being replaced
+ * @param quarantine a human-readable reason if there is no store, and otherwise null
+ * @param givenUp the rebuild marker, or null if there is none
  */
 record OpenedDirectory(DataDirectory directory, Ways ways, @Nullable Store store, @Nullable String quarantine, @Nullable GivenUp givenUp) {
 
     private static final Logger log = LoggerFactory.getLogger(OpenedDirectory.class);
 
-    /** How it is opened, now and when its copy was replaced. */
+    /** The options for opening the directory, which are reused after its data is replaced. */
     record Ways(StorageSettings settings, DatasetFormat format, StorageResources resources) {}
 
     /** See {@link NodeCopy#open}. */
@@ -57,29 +57,29 @@ record OpenedDirectory(DataDirectory directory, Ways ways, @Nullable Store store
         }
     }
 
-    /** The copy is given up, on disk first. It is served as before, and its log is not trimmed any more. */
+    /** Durably marks the data for rebuild. It is still served, and its log is no longer trimmed. */
     OpenedDirectory givenUp(GivenUp why) {
         why.write(directory);
         if (store != null) store.checkpoints.keepLog();
-        log.atWarn().addKeyValue("node", directory.nodeId()).addKeyValue("state", why.state().text()).log("copy given up: {}", why.reason());
+        log.atWarn().addKeyValue("node", directory.nodeId()).addKeyValue("state", why.state().text()).log("data marked for rebuild: {}", why.reason());
         return new OpenedDirectory(directory, ways, store, quarantine, why);
     }
 
-    /** Nothing is served from now on; the store is for the caller to close. */
+    /** Returns a state that serves nothing. The caller must close the store. */
     OpenedDirectory withoutStore(String reason) {
         return new OpenedDirectory(directory, ways, null, reason, givenUp);
     }
 
-    /** The same directory, which nobody has open, with what was fetched in place of what was there. */
+    /** Installs the fetched snapshot and reopens the directory. The old store must be closed. */
     OpenedDirectory replaced() {
         IncomingCopy.replacement(directory).finish();
         return opened(directory, ways);
     }
 
     private static OpenedDirectory quarantined(DataDirectory directory, Ways ways, RuntimeException damage, @Nullable GivenUp givenUp) {
-        String reason = "this node's copy is damaged and serves nothing: " + damage.getMessage() + "; its files are left as they are: restore "
-                + directory.path() + " from a copy, or start with an empty directory and let the node be filled again";
-        log.atError().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId()).setCause(damage).log("copy quarantined");
+        String reason = "this node's data is corrupt and has been quarantined: " + damage.getMessage() + "; its files were left unchanged; restore "
+                + directory.path() + " from a backup, or start with an empty directory to rebuild the node";
+        log.atError().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId()).setCause(damage).log("data is corrupt and has been quarantined");
         return new OpenedDirectory(directory, ways, null, reason, givenUp);
     }
 

@@ -95,9 +95,10 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens what a data directory holds and brings it to its last committed log entry.
-     * @throws LogDamagedException  if the log is damaged
-     * @throws DamagedCopyException if another part is on which all depend
+     * Opens a data directory and replays its log up to the last committed entry.
+     *
+     * @throws LogDamagedException if the log is corrupt
+     * @throws DamagedCopyException if another part that all collections depend on is corrupt
      */
     static Store open(DataDirectory directory, OpenedDirectory.Ways options) {
         DatasetFormat format = options.format();
@@ -110,10 +111,10 @@ public final class Store implements AutoCloseable {
             var catalogFile = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format);
             var pinnedFile = new CatalogFile(directory.resolve(PinnedCheckpoint.FILE), format);
             CopiedDirectory.restore(directory, format, logSettings, logFolder, directory.resolve(DirectoryLayout.COLLECTIONS), catalogFile, pinnedFile);
-            pinnedFile.delete(); // before its files go
+            pinnedFile.delete(); // before the files that it references are deleted
             CatalogFile.Content found = catalogFile.read();
             wal = WriteAheadLog.open(logFolder, logSettings, found.covered().next());
-            Replay.check(wal, found.state()); // before strays are deleted: without its catalog every collection would be one
+            Replay.check(wal, found.state()); // must precede deleting orphans: without the catalog, every collection looks orphaned
             dataset = format.open(directory, found.state().catalog(), found.folded());
             var applier = new Applier(dataset, found.applied());
             commitment = Commitment.open(directory, found.state().lsn(), wal.durableLsn());
@@ -182,13 +183,13 @@ public final class Store implements AutoCloseable {
         return scrubber.scrubbed();
     }
 
-    /** Applies what was submitted, takes a checkpoint and closes every file. */
+    /** Applies the submitted entries, takes a checkpoint and closes all files. */
     @Override
     public void close() {
         close(true);
     }
 
-    /** Closes every file of a copy that is about to go. */
+    /** Closes all files without a checkpoint, because the data is about to be deleted. */
     void closeForGood() {
         close(false);
     }
@@ -204,7 +205,7 @@ public final class Store implements AutoCloseable {
             if (checkpoint) checkpoints.last(applier::image);
             else checkpoints.unpin();
         } catch (RuntimeException failure) {
-            log.atWarn().setCause(failure).log("no checkpoint at close, the next start replays the log");
+            log.atWarn().setCause(failure).log("final checkpoint failed; the next start will replay the log");
         }
         dataset.close();
         commitment.close();
@@ -222,14 +223,14 @@ public final class Store implements AutoCloseable {
         return captured.join();
     }
 
-    /** Collections whose files found the disk full are opened again now that it has room, and get from the log what they lack. */
+    /** Reopens the collections that failed on a full disk now that space is available, and replays the entries they lack. */
     private void useRoom() {
         if (dataset.failedOnFullDisk()) checkpoints.unpinned(() -> applying.between(this::reopenForRoom));
     }
 
     private void reopenForRoom() {
         Lsn applied = applier.appliedLsn();
-        // Not from an earlier entry on: which ones repeat others may be forgotten by then, and they would be done twice.
+        // Do not start earlier: the duplicate markers of earlier entries may have been discarded, so duplicates would be applied twice.
         dataset.reopenAfterDiskFull(applied, held -> Replay.catchUp(wal, format, applier, held.next(), applied));
     }
 

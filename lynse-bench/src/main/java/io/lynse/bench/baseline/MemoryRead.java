@@ -12,19 +12,16 @@ import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/**
- * Memory outside the heap, read from end to end with vector loads and one addition for each: no scan of as many bytes can be
- * faster. What fits into a cache is read from there the second time. Needs the module {@code jdk.incubator.vector}.
- */
+/** A baseline that reads off-heap memory sequentially, with one addition per vector load. No scan of the same size can be faster. Data that fits in a CPU cache is read from there on later passes. Requires the {@code jdk.incubator.vector} module. */
 public final class MemoryRead implements AutoCloseable {
 
     private static final VectorSpecies<Long> LONGS = LongVector.SPECIES_PREFERRED;
-    private static final long STEP = 4L * LONGS.vectorByteSize(); // four sums, so that no addition waits for the one before
+    private static final long STEP = 4L * LONGS.vectorByteSize(); // Four accumulators, so that no addition waits for the previous one.
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment memory;
 
-    /** @param bytes at least 1; rounded up to whole steps */
+    /** @param bytes the size, at least 1. It is rounded up to a whole number of steps. */
     public MemoryRead(long bytes) {
         if (bytes < 1) throw new IllegalArgumentException("bytes must be at least 1: " + bytes);
         memory = arena.allocate((bytes + STEP - 1) / STEP * STEP, LONGS.vectorByteSize()).fill((byte) 1);
@@ -34,15 +31,12 @@ public final class MemoryRead implements AutoCloseable {
         return memory.byteSize();
     }
 
-    /** Reads everything once on this thread. @return a sum, so that no read is left out */
+    /** Reads all memory once on this thread. Returns a sum, so that the compiler cannot eliminate the reads. */
     public long pass() {
         return sum(memory);
     }
 
-    /**
-     * Reads everything several times with several threads, each its own part.
-     * @return a sum, so that no read is left out
-     */
+    /** Reads all memory several times, split across threads. Returns a sum, so that the compiler cannot eliminate the reads. */
     public long passes(int count, int threads) {
         long part = memory.byteSize() / threads / STEP * STEP;
         try (var pool = Executors.newFixedThreadPool(threads)) {
@@ -71,10 +65,10 @@ public final class MemoryRead implements AutoCloseable {
         try {
             return sum.get();
         } catch (ExecutionException failed) {
-            throw new IllegalStateException("the read failed", failed);
+            throw new IllegalStateException("memory read failed", failed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", interrupted);
+            throw new IllegalStateException("interrupted while waiting for the memory read", interrupted);
         }
     }
 

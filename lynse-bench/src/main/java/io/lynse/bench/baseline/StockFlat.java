@@ -18,10 +18,7 @@ import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.TopKnnCollector;
 import org.apache.lucene.store.MMapDirectory;
 
-/**
- * Lucene's exact search as it comes: an index of its own of nothing but vectors, in one segment, which is its best case, mapped
- * into memory, and asked through the cheapest of its interfaces. Inner product in float32. Any number of threads may search.
- */
+/** A baseline that uses Lucene's unmodified exact search in its best case: a separate memory-mapped index with only vectors, in one segment, queried through the cheapest API. It computes inner products in float32. Thread-safe. */
 public final class StockFlat implements AutoCloseable {
 
     private static final String FIELD = "vector";
@@ -38,7 +35,11 @@ public final class StockFlat implements AutoCloseable {
         segment = reader.leaves().getFirst().reader();
     }
 
-    /** Writes the index. @param folder empty or absent; the caller deletes it in the end */
+    /**
+     * Writes the index and opens it.
+     *
+     * @param folder an empty or missing directory, which the caller must delete afterwards
+     */
     public static StockFlat write(Path folder, Vectors rows) throws IOException {
         var directory = new MMapDirectory(folder);
         try {
@@ -61,7 +62,7 @@ public final class StockFlat implements AutoCloseable {
         }
     }
 
-    /** The numbers of the best rows, best first. */
+    /** Returns the numbers of the best rows, best first. */
     public int[] search(float[] query, int k) throws IOException {
         var collector = new TopKnnCollector(k, Integer.MAX_VALUE);
         segment.searchNearestVectors(FIELD, query, collector, AcceptDocs.fromLiveDocs(null, segment.maxDoc()));

@@ -1,4 +1,4 @@
-/** What the engine's speed is measured against, in the same run on the same rows: a plain memory read, and Lucene's own exact search. */
+/** Baselines for benchmarks, measured in the same run on the same rows: a plain memory read and Lucene's exact search. */
 @NullMarked
 package io.lynse.bench.baseline;
 

@@ -20,23 +20,23 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/**
- * Measures what requests cost the server process in CPU time: closed loop over kept-alive connections, the kinds of request taken in
- * turns, so that all see the same disturbance. The figure is the server's user and system time over a round, divided by the requests
- * it answered. Runs in a process of its own.
- */
+/** Measures the server's CPU time per request, from a separate process. The load is a closed loop over keep-alive connections. The request kinds alternate, so that all are exposed to the same noise. The result is the server's user and system time in a round, divided by the number of completed requests. */
 public final class HttpCostLoad {
 
     private static final int DIMENSION = 384;
     private static final int BODIES = 500;
-    private static final int ROWS = 100; // of a write
+    private static final int ROWS = 100; // rows per write
     private static final String NAMES = "database_name=bench_db&collection_name=debian";
 
     private HttpCostLoad() {}
 
     private record Round(double micros, double perSecond) {}
 
-    /** @param args port, process id of the server, connections, warm-up requests per kind, rounds, seconds per round */
+    /**
+     * Runs the benchmark.
+     *
+     * @param args port, server process id, connections, warm-up requests per kind, rounds, seconds per round
+     */
     public static void main(String[] args) throws Exception {
         int port = Integer.parseInt(args[0]);
         ProcessHandle server = ProcessHandle.of(Long.parseLong(args[1])).orElseThrow();
@@ -109,7 +109,11 @@ public final class HttpCostLoad {
         return vector;
     }
 
-    /** @param exact every digit of the double, as Python prints a widened float32 */
+    /**
+     * Formats a vector as JSON numbers.
+     *
+     * @param exact whether to print every digit of the double, as Python does for a widened float32
+     */
     private static String numbers(float[] vector, boolean exact) {
         var out = new StringBuilder();
         for (int i = 0; i < vector.length; i++) out.append(i == 0 ? "" : ",").append(exact ? Double.toString(vector[i]) : String.format(Locale.ROOT, "%.6f", vector[i]));
@@ -133,7 +137,7 @@ public final class HttpCostLoad {
             }
             for (Future<Long> client : threads.invokeAll(clients)) answered += client.get();
         } catch (Exception failed) {
-            throw new IllegalStateException("the load broke off", failed);
+            throw new IllegalStateException("The load generator failed", failed);
         }
         double elapsed = (System.nanoTime() - start) / 1e9;
         return new Round(cpu(server).minus(before).toNanos() / 1e3 / answered, answered / elapsed);
@@ -163,7 +167,7 @@ public final class HttpCostLoad {
         int length = 0;
         while (length < 4 || head[length - 1] != '\n' || head[length - 2] != '\r' || head[length - 3] != '\n') {
             int next = in.read();
-            if (next < 0) throw new IOException("the server hung up");
+            if (next < 0) throw new IOException("The server closed the connection");
             head[length++] = (byte) next;
         }
         String text = new String(head, 0, length, StandardCharsets.US_ASCII);

@@ -26,7 +26,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** The HTTP API over a service that does nothing: ten fixed hits for any search, the given ids for any write. What is left is HTTP. */
+/** Runs the HTTP API over a stub service, so that only the HTTP cost remains. Every search returns ten fixed hits, and every write returns its ids. */
 public final class HttpCostServer {
 
     private HttpCostServer() {}
@@ -79,7 +79,11 @@ public final class HttpCostServer {
         }
     }
 
-    /** @param args the port */
+    /**
+     * Starts the server.
+     *
+     * @param args the port
+     */
     public static void main(String[] args) {
         HttpApi.application(App.class, Map.of("server.address", "127.0.0.1", "server.port", args[0], "logging.level.root", "warn")).run();
         System.out.println("ready " + ProcessHandle.current().pid());

@@ -14,15 +14,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Copies a node's databases into a cluster, row by row, with ids, fields and the wanted index. The node is only read. A row whose id the
- * cluster holds is left as it is there: so an adoption that ended half-way goes on when it is begun again, and nothing newer is written over.
+ * Copies the databases of a standalone node into a cluster, row by row, with ids, fields and index mode. The source node is not modified.
+ *
+ * <p>Rows whose ids already exist in the cluster are skipped. An interrupted run can therefore be resumed, and newer data is never overwritten.
  */
 public final class Adoption {
 
-    /** About 4 MB of JSON for each request. */
+    /** Limits each request to about 4 MB of JSON. */
     private static final int NUMBERS_PER_BATCH = 400_000;
     private static final int ROWS_PER_BATCH = 1_000;
-    /** What a coordinator gives every collection that it creates. */
+    /** The index mode that a coordinator assigns to a new collection. */
     private static final String CLUSTER_DEFAULT = "FLAT-IP";
 
     private final LynseClient node;
@@ -30,22 +31,30 @@ public final class Adoption {
     private final Consumer<Adopted> told;
 
     /**
-     * What became of one collection.
+     * The result for one collection.
      *
-     * @param copied  rows written now
-     * @param there   rows that the cluster had before
-     * @param deleted rows that are marked as deleted on the node, and were left out
+     * @param copied rows written by this run
+     * @param there rows that already existed in the cluster
+     * @param deleted rows that were skipped because they have a tombstone on the node
      */
     public record Adopted(Target collection, long copied, long there, long deleted) {}
 
-    /** @param told hears of each collection when it is done */
+    /**
+     * Prepares the copy.
+     *
+     * @param told called after each collection is copied
+     */
     public Adoption(LynseClient node, LynseClient cluster, Consumer<Adopted> told) {
         this.node = node;
         this.cluster = cluster;
         this.told = told;
     }
 
-    /** @throws HttpFailure if either side refuses; what was copied until then stays */
+    /**
+     * Copies all databases.
+     *
+     * @throws HttpFailure if the node or the cluster rejects a request; rows that were already copied remain
+     */
     public void run() {
         for (String database : node.databases()) {
             Map<String, Object> named = Map.of("database_name", database);
@@ -70,7 +79,7 @@ public final class Adoption {
         }
         int batch = Math.clamp(NUMBERS_PER_BATCH / Math.max(1, config.path("dim").asInt()), 1, ROWS_PER_BATCH);
         for (int from = 0; from < missing.size(); from += batch) copy(collection, missing.subList(from, Math.min(from + batch, missing.size())));
-        if (known + missing.size() > 0) index(collection); // also where an earlier run ended just before it
+        if (known + missing.size() > 0) index(collection); // also if an earlier run stopped just before this step
         return new Adopted(collection, missing.size(), known, deleted.size());
     }
 
@@ -85,10 +94,10 @@ public final class Adoption {
     private void copy(Target collection, List<JsonNode> ids) {
         JsonNode rows = node.call("/read_by_only_id", named(collection, Map.of("id", ids))).path("item");
         Map<String, Object> body = named(collection, Map.of("vectors", rows.path(0), "ids", rows.path(1), "fields", rows.path(2)));
-        cluster.change("/add", body, HttpFailure::isTemporary); // else they may be there, and would be refused
+        cluster.change("/add", body, HttpFailure::isTemporary); // after a 504 the rows may exist, and a retry would be rejected
     }
 
-    /** An index that somebody chose in the cluster stays. */
+    /** Copies the index mode, unless a non-default mode was already chosen in the cluster. */
     private void index(Target collection) {
         String mode = indexMode(node, collection);
         String chosen = indexMode(cluster, collection);
@@ -105,7 +114,7 @@ public final class Adoption {
     }
 
     private static Set<JsonNode> ids(JsonNode list) {
-        var ids = new LinkedHashSet<JsonNode>(); // in the order of the rows; 5 and "5" are two
+        var ids = new LinkedHashSet<JsonNode>(); // keeps row order; 5 and "5" are different ids
         list.forEach(ids::add);
         return ids;
     }

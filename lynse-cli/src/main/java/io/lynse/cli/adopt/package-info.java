@@ -1,4 +1,4 @@
-/** Takes over what a node holds that ran by itself. */
+/** Copies the data of a standalone node into a cluster. */
 @NullMarked
 package io.lynse.cli.adopt;
 

@@ -3,10 +3,10 @@ package io.lynse.cli.client;
 import java.util.Map;
 
 /**
- * One hit as a person sees it.
+ * One search hit, for display.
  *
- * @param score  in the metric's own sense
- * @param fields texts only
+ * @param score the score in the collection's metric
+ * @param fields the string fields of the row
  */
 public record Found(long id, double score, Map<String, String> fields) {
 

@@ -25,10 +25,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A client of the public HTTP API of a coordinator or a node. Safe for use by several threads; each call in flight has its
- * own kept-alive connection.
+ * A client for the public HTTP API of a coordinator or a node. It is thread-safe: each concurrent call uses its own keep-alive connection.
  *
- * <p>All calls throw {@link HttpFailure} for an answer other than 200 and {@link LynseUnreachable} when none comes.
+ * <p>Calls throw {@link HttpFailure} if the status is not 200, and {@link LynseUnreachable} if no response arrives.
  */
 public final class LynseClient implements AutoCloseable {
 
@@ -42,15 +41,17 @@ public final class LynseClient implements AutoCloseable {
     private final HttpClient http;
 
     /**
-     * @param base    for example {@code http://127.0.0.1:7637}
-     * @param apiKey  sent as a bearer token; null: none
-     * @param timeout of one call, connecting included
+     * Creates a client.
+     *
+     * @param base for example {@code http://127.0.0.1:7637}
+     * @param apiKey sent as a bearer token, or null for no authentication
+     * @param timeout the timeout of one call, including the time to connect
      */
     public LynseClient(URI base, @Nullable String apiKey, Duration timeout) {
         this.base = base;
         this.apiKey = apiKey;
         this.timeout = timeout;
-        // HTTP/1.1 is what the services speak; asking for an upgrade first would only cost.
+        // The services use HTTP/1.1, so an HTTP/2 upgrade attempt would only add overhead.
         this.http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(timeout)
@@ -58,7 +59,7 @@ public final class LynseClient implements AutoCloseable {
                 .build();
     }
 
-    /** Whether the service says that it can do its own part. False too when nothing answers. */
+    /** Returns whether the service reports that it is ready. Returns false if it does not respond. */
     public boolean isReady() {
         try {
             exchange(request("/readyz").GET().build());
@@ -68,17 +69,17 @@ public final class LynseClient implements AutoCloseable {
         }
     }
 
-    /** The {@code params} of {@code /cluster_info}, without the routing tables. */
+    /** Returns the {@code params} of {@code /cluster_info}, without the routing tables. */
     public JsonNode clusterInfo() {
         return params(exchange(request("/cluster_info?tables=false").GET().build()));
     }
 
-    /** Any call that takes JSON and has no method of its own here. @return the answer's {@code params} */
+    /** Posts a JSON body to any route and returns the {@code params} of the response. */
     public JsonNode call(String path, Map<String, ?> body) {
         return params(exchange(json(path, JSON.writeValueAsString(body))));
     }
 
-    /** As {@link #call}, again as {@link Retry#during} says. */
+    /** Like {@link #call}, but retries matching failures through {@link Retry#during}. */
     public void change(String path, Map<String, ?> body, Predicate<HttpFailure> again) {
         Retry.during(again, () -> call(path, body));
     }
@@ -87,12 +88,12 @@ public final class LynseClient implements AutoCloseable {
         return params(exchange(request("/list_databases").GET().build())).path("databases").valueStream().map(JsonNode::stringValue).toList();
     }
 
-    /** An operator's verb. @return what the coordinator answered, as JSON */
+    /** Runs an operator command and returns the coordinator's response as JSON. */
     public String operate(String verb, Map<String, Object> body) {
         return call("/cluster/" + verb, body).toString();
     }
 
-    /** Creates a database anew: one of that name is dropped. */
+    /** Creates a database, dropping any existing database of that name. */
     public void createDatabase(String database) {
         change("/create_database", Map.of("database_name", database, "drop_if_exists", true), HttpFailure::isUndecided);
     }
@@ -109,27 +110,27 @@ public final class LynseClient implements AutoCloseable {
     }
 
     /**
-     * Adds rows with the ids {@code firstId}, {@code firstId + 1}, ... On return they are acknowledged.
+     * Adds rows with consecutive ids from {@code firstId}, and returns when they are acknowledged.
      *
-     * @param vectors half floats, little-endian, row after row
-     * @param fields  an LDBF1 payload with one record per row
+     * @param vectors half floats, little-endian, in row-major order
+     * @param fields an LDBF1 payload with one record per row
      */
     public void addHalfFloats(Target target, int dim, long firstId, int rows, byte[] vectors, ByteBuffer fields) {
         String path = "/add_binary_ids?" + query(target, dim)
                 + "&n_vectors=" + rows + "&vector_encoding=float16&ids_encoding=range&ids_start=" + firstId + "&return_ids=false";
-        // Java's client takes a body in pieces only as a list of arrays; copying once here is the cheaper way.
+        // The JDK client accepts a body in parts only as a list of arrays. One copy here is cheaper.
         byte[] body = ByteBuffer.allocate(vectors.length + fields.remaining()).put(vectors).put(fields).array();
         exchange(binary(path, body));
     }
 
-    /** The ids of the at most {@code k} nearest rows, best first; the vector is half floats, little-endian. */
+    /** Returns the ids of up to {@code k} nearest rows, best first. The vector is little-endian half floats. */
     public long[] searchIds(Target target, int dim, byte[] vector, int k) {
         byte[] block = exchange(binary("/search_binary?" + query(target, dim) + "&k=" + k
                 + "&return_fields=false&nprobe=10&approx=false&eps=0.0001&vector_encoding=float16", vector));
         return SearchBlock.ids(block);
     }
 
-    /** Searches by JSON, as a person would with curl. @return at most {@code k} rows, best first */
+    /** Searches through the JSON route and returns up to {@code k} rows, best first. */
     public List<Found> search(Target target, float[] vector, int k) {
         JsonNode items = params(exchange(json("/search", searchBody(target, vector, k)))).path("items");
         var found = new ArrayList<Found>();
@@ -142,7 +143,7 @@ public final class LynseClient implements AutoCloseable {
         return found;
     }
 
-    /** The JSON body that {@link #search} sends. */
+    /** Returns the JSON body that {@link #search} sends. */
     public static String searchBody(Target target, float[] vector, int k) {
         Map<String, Object> body = named(target);
         body.put("vector", vector);
@@ -214,7 +215,7 @@ public final class LynseClient implements AutoCloseable {
         }
     }
 
-    /** The answer of {@code /search_binary}: u32 n, n u64 ids, n f32 scores, then fields. */
+    /** Decodes a {@code /search_binary} response: u32 n, n u64 ids, n f32 scores, then fields. */
     private static final class SearchBlock {
         static long[] ids(byte[] block) {
             ByteBuffer in = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);

@@ -2,10 +2,10 @@ package io.lynse.cli.client;
 
 import java.net.URI;
 
-/** No answer came at all. */
+/** Thrown when a request receives no response. */
 public final class LynseUnreachable extends RuntimeException {
 
     LynseUnreachable(URI uri, Throwable cause) {
-        super("nothing answers at " + uri + " (" + (cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()) + ")", cause);
+        super("no response from " + uri + " (" + (cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()) + ")", cause);
     }
 }

@@ -3,7 +3,7 @@ package io.lynse.cli.client;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Asks once more where an answer says that it may go better: for a minute. */
+/** Retries a call for up to one minute. */
 public final class Retry {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -12,8 +12,10 @@ public final class Retry {
     private Retry() {}
 
     /**
-     * @param again after which answers
-     * @throws HttpFailure the first other one, or the last of those
+     * Runs a call, and repeats it while it fails with a retryable error.
+     *
+     * @param again selects the failures to retry
+     * @throws HttpFailure the first failure that is not retryable, or the last failure when the timeout expires
      */
     public static void during(Predicate<HttpFailure> again, Runnable call) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();

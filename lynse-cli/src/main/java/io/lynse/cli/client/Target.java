@@ -1,4 +1,4 @@
 package io.lynse.cli.client;
 
-/** The collection that a call is about. */
+/** Identifies the collection that a call addresses. */
 public record Target(String database, String collection) {}

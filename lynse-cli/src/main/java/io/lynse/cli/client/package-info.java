@@ -1,4 +1,4 @@
-/** The few calls of the public HTTP API that the command line makes. */
+/** A client for the parts of the public HTTP API that the command line uses. */
 @NullMarked
 package io.lynse.cli.client;
 

@@ -9,11 +9,10 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a small cluster on one machine consists of: a coordinator at the first port, behind it two shard groups of a primary
- * and a replica each. Pure: nothing is started or written.
+ * Describes a small cluster on one machine: a coordinator and two shard groups, each with a primary and a replica. This record starts no process and writes no file.
  *
- * @param firstPort HTTP port of the coordinator; the four shard nodes take the next ones
- * @param folder    where the nodes keep their data, the configuration and the logs
+ * @param firstPort HTTP port of the coordinator; the four shard nodes use the following ports
+ * @param folder the directory for data, configuration and logs
  */
 public record ClusterPlan(int firstPort, Path folder) {
 
@@ -23,8 +22,9 @@ public record ClusterPlan(int firstPort, Path folder) {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * One process.
-     * @param arguments of {@code bin/lynse}
+     * One process of the cluster.
+     *
+     * @param arguments the arguments for {@code bin/lynse}
      */
     public record Node(String name, int port, List<String> arguments) {
         public Node {
@@ -36,14 +36,18 @@ public record ClusterPlan(int firstPort, Path folder) {
         checkFirstPort(firstPort);
     }
 
-    /** Checks a first port. @throws IllegalArgumentException if the nodes would not fit between this port and the last one there is */
+    /**
+     * Validates the first port.
+     *
+     * @throws IllegalArgumentException if any node's port would be outside the valid range
+     */
     public static void checkFirstPort(int firstPort) {
         if (firstPort < 1 || firstPort + NODES - 1 > PORT_MAX) {
-            throw new IllegalArgumentException("the first port must be 1 to " + (PORT_MAX - NODES + 1) + ": " + firstPort);
+            throw new IllegalArgumentException("the first port must be between 1 and " + (PORT_MAX - NODES + 1) + ", got " + firstPort);
         }
     }
 
-    /** The coordinator first. */
+    /** Returns all nodes, with the coordinator first. */
     public List<Node> nodes() {
         var nodes = new ArrayList<Node>();
         nodes.add(new Node("coordinator", firstPort, List.of("serve", "--role", "coordinator", "--host", HOST, "--port", String.valueOf(firstPort),
@@ -67,7 +71,7 @@ public record ClusterPlan(int firstPort, Path folder) {
         return uri(firstPort);
     }
 
-    /** The text of {@link #configFile()}. */
+    /** Returns the contents of {@link #configFile()}. */
     public String configJson() {
         var groups = new ArrayList<Map<String, Object>>();
         for (int group = 0; group < GROUPS; group++) {
@@ -81,7 +85,7 @@ public record ClusterPlan(int firstPort, Path folder) {
         config.put("bucket_count", 4096);
         config.put("write_mirror_replicas", true);
         config.put("shard_groups", groups);
-        // One owner, as a cluster of this size has by itself, would take failover with it: the demo is there to lose nodes.
+        // A cluster of this size has one metadata owner by default, and cannot fail over without it. The demo must survive the loss of any node.
         config.put("metadata_owners", List.of(uri(primaryPort(0)), uri(primaryPort(0) + 1), uri(primaryPort(1))));
         return JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build().writeValueAsString(config);
     }

@@ -19,14 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs a {@link ClusterPlan}: every node a process of its own, started by {@code bin/lynse} as an operator would.
- * {@link #close} ends them and removes their folder; if this process is killed instead, a {@link Watchdog} does.
+ * Runs a {@link ClusterPlan}, with each node as a separate process started by {@code bin/lynse}.
+ *
+ * <p>{@link #close} stops the nodes and deletes their directory. If this process is killed, a {@link Watchdog} does that instead.
  */
 public final class LocalCluster implements AutoCloseable {
 
     private static final int TAIL_LINES = 25;
     private static final long STOP_SECONDS_MAX = 10;
-    /** The launcher sizes a node as if it had the machine to itself. These nodes share one. */
+    /** Overrides the launcher's memory sizing, which assumes one node per machine. */
     private static final String MEMORY_OPTIONS = "-Xmx512m -XX:MaxDirectMemorySize=2g";
 
     private final ClusterPlan plan;
@@ -37,15 +38,15 @@ public final class LocalCluster implements AutoCloseable {
     private record Running(ClusterPlan.Node node, Process process) {}
 
     /**
-     * A node that is no longer there.
+     * A node process that has exited.
      *
-     * @param description for a person: what ended, how, and what it said last
+     * @param description a message with the node's name, its exit code and the end of its log
      */
     public record Ended(String name, int exitCode, String description) {
 
         private static final Set<Integer> SIGINT_SIGTERM = Set.of(130, 143);
 
-        /** It ended as a node does that is asked to, for instance by the Ctrl-C that ends the demo. */
+        /** Returns whether the node exited on SIGINT or SIGTERM, for example because of Ctrl-C. */
         public boolean byRequest() {
             return SIGINT_SIGTERM.contains(exitCode);
         }
@@ -57,10 +58,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts all nodes at once, without waiting for any. If that fails, the plan's folder is gone as after {@link #close}.
+     * Starts all nodes without waiting for them to become ready. On failure, cleans up as {@link #close} does.
      *
-     * @param launcher {@code bin/lynse}
-     * @throws CommandFailed if a port is taken
+     * @param launcher the path of {@code bin/lynse}
+     * @throws CommandFailed if a port is in use
      */
     public static LocalCluster start(ClusterPlan plan, Path launcher) throws IOException {
         var cluster = new LocalCluster(plan, Watchdog.start(plan.folder()));
@@ -89,43 +90,43 @@ public final class LocalCluster implements AutoCloseable {
         running.add(new Running(node, process));
     }
 
-    // Settings meant for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT ...) must not reach these.
+    // Settings for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT and so on) must not affect these nodes.
     private static void clean(Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.equals("PORT") || (name.startsWith("LYNSE_") && !name.equals("LYNSE_JAVA_OPTS")));
         environment.merge("LYNSE_JAVA_OPTS", MEMORY_OPTIONS, (user, defaults) -> defaults + " " + user);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 
-    /** The first node that is no longer there, if any. */
+    /** Returns the first node that has exited, if any. */
     public synchronized Optional<Ended> ended() {
         return running.stream().filter(node -> !node.process().isAlive()).findFirst().map(this::describe);
     }
 
-    /** Tells of every node that ends, or has already, once each and on another thread. */
+    /** Calls the listener asynchronously, once for each node that exits or has already exited. */
     public synchronized void onEnd(Consumer<Ended> listener) {
         for (Running node : running) {
             var _ = node.process().onExit().thenAccept(process -> listener.accept(describe(node)));
         }
     }
 
-    /** Whether the nodes are being ended, or were. */
+    /** Returns whether {@link #close} has been called. */
     public boolean isClosing() {
         return closing;
     }
 
     private Ended describe(Running node) {
         int exitCode = node.process().exitValue();
-        return new Ended(node.node().name(), exitCode, describe(node.node(), "ended (exit code " + exitCode + ")"));
+        return new Ended(node.node().name(), exitCode, describe(node.node(), "exited (exit code " + exitCode + ")"));
     }
 
-    /** For a person: what happened to a node, and the end of its log. */
+    /** Returns a message with the node's name, the given event and the end of its log. */
     public String describe(ClusterPlan.Node node, String what) {
         return LogTail.of(plan.logFile(node), TAIL_LINES).stream()
                 .map("  "::concat)
-                .collect(Collectors.joining(System.lineSeparator(), node.name() + " " + what + ". The end of its log:" + System.lineSeparator(), ""));
+                .collect(Collectors.joining(System.lineSeparator(), node.name() + " " + what + ". Last lines of its log:" + System.lineSeparator(), ""));
     }
 
-    /** Ends every node (SIGTERM, and SIGKILL to what is still there after ten seconds) and removes the folder. Idempotent. */
+    /** Stops every node (SIGTERM, then SIGKILL after ten seconds) and deletes the directory. Idempotent. */
     @Override
     public void close() {
         closing = true;
@@ -163,11 +164,11 @@ public final class LocalCluster implements AutoCloseable {
     private static void refuseTakenPorts(ClusterPlan plan) {
         for (ClusterPlan.Node node : plan.nodes()) {
             try (var socket = new ServerSocket()) {
-                // As the services do: an old connection in TIME_WAIT is no reason to refuse.
+                // As in the services, a connection in TIME_WAIT does not make the port unavailable.
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
             } catch (IOException taken) {
-                throw new CommandFailed("port %d, meant for %s, is taken (%s): end what listens there, or give --port another first port"
+                throw new CommandFailed("port %d for %s is already in use (%s): stop the process that uses it, or choose another first port with --port"
                         .formatted(node.port(), node.name(), taken.getMessage()), taken);
             }
         }

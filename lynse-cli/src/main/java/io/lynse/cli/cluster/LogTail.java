@@ -7,14 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The end of a node's log. */
+/** Reads the end of a node's log. */
 final class LogTail {
 
     private static final int BYTES_MAX = 16 * 1024;
 
     private LogTail() {}
 
-    /** The last lines, at most {@code lines}; one that says why if the file cannot be read. */
+    /** Returns up to {@code lines} last lines. If the file cannot be read, returns one line with the reason. */
     static List<String> of(Path file, int lines) {
         try (var channel = FileChannel.open(file)) {
             var end = ByteBuffer.allocate((int) Math.min(BYTES_MAX, channel.size()));

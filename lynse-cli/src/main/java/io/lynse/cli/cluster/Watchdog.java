@@ -5,14 +5,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/**
- * A tiny process that cleans up when this one is killed without a chance to do so itself (kill -9): it reads which processes
- * to end and which folder to remove, and does both when its input ends before it is dismissed.
- */
+/** A small shell process that cleans up if this JVM is killed with SIGKILL. It reads process ids and a directory from its standard input. If the input ends without a {@code dismiss} command, it stops the processes and deletes the directory. */
 final class Watchdog implements AutoCloseable {
 
-    // A node may take its time to stop, so the folder goes only when the nodes are gone. Ctrl-C reaches the whole
-    // process group; the watchdog stays for as long as the one it watches over.
+    // A node can be slow to stop, so the directory is deleted only after all nodes have exited. Ctrl-C signals the whole process group, so the watchdog ignores signals in order to outlive this JVM.
     private static final String SCRIPT =
             """
             trap '' INT TERM HUP
@@ -43,7 +39,11 @@ final class Watchdog implements AutoCloseable {
         this.orders = new PrintStream(shell.getOutputStream(), true, StandardCharsets.UTF_8);
     }
 
-    /** @param folder removed together with what is in it */
+    /**
+     * Starts the watchdog.
+     *
+     * @param folder the directory to delete recursively
+     */
     static Watchdog start(Path folder) throws IOException {
         var watchdog = new Watchdog(new ProcessBuilder("/bin/sh", "-c", SCRIPT)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -57,7 +57,7 @@ final class Watchdog implements AutoCloseable {
         orders.println("node " + node.pid());
     }
 
-    /** There is nothing left to clean up. */
+    /** Stops the watchdog without cleaning up. */
     @Override
     public void close() {
         orders.println("dismiss");

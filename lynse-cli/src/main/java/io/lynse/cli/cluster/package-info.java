@@ -1,4 +1,4 @@
-/** A whole cluster on this machine: one process per node, and none of them left behind. */
+/** Runs a cluster on the local machine, with one process per node, and guarantees cleanup. */
 @NullMarked
 package io.lynse.cli.cluster;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder of embeddings, read without holding its rows in memory.
+ * A directory of embeddings. Rows are streamed, not held in memory.
  *
  * <pre>
  *   base.f16               rows x dim half floats, little-endian, no header; row i has id i
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   queries.gt100.i32      queries x 100 int32, little-endian: exact nearest ids by inner product, best first
  * </pre>
  *
- * Nothing states the dimension: it is the size of {@code queries.f16} over the number of its metadata lines.
+ * The dimension is not stored. It is derived from the size of {@code queries.f16} and the number of queries.
  */
 public final class DataFolder {
 
@@ -37,8 +37,9 @@ public final class DataFolder {
     }
 
     /**
-     * Reads the queries and checks that all sizes fit together.
-     * @throws DataFolderException if a file is missing or its size does not fit
+     * Reads the queries and checks that the file sizes are consistent.
+     *
+     * @throws DataFolderException if a file is missing or has the wrong size
      */
     public static DataFolder open(Path folder) throws IOException {
         List<PackageText> texts = readTexts(folder.resolve("queries.meta.jsonl.gz"));
@@ -46,8 +47,8 @@ public final class DataFolder {
         byte[] vectors = readAll(vectorFile);
         int dim = texts.isEmpty() ? 0 : vectors.length / Short.BYTES / texts.size();
         if (dim == 0 || vectors.length != (long) texts.size() * dim * Short.BYTES) {
-            throw new DataFolderException(vectorFile, vectors.length + " bytes are not " + texts.size()
-                    + " vectors (lines of queries.meta.jsonl.gz) of half floats");
+            throw new DataFolderException(vectorFile, vectors.length + " bytes do not divide into " + texts.size()
+                    + " vectors of half floats (one per line of queries.meta.jsonl.gz)");
         }
         var queries = new Queries(dim, vectors, texts, readTruth(folder.resolve("queries.gt100.i32"), texts.size()), TRUTH_DEPTH);
         return new DataFolder(folder, queries, countRows(folder.resolve("base.f16"), dim));
@@ -65,7 +66,7 @@ public final class DataFolder {
         return queries;
     }
 
-    /** Opens the rows for one pass from the first to the last, at most {@code chunkRows} (at least 1) at a time. */
+    /** Opens a sequential reader that returns up to {@code chunkRows} rows at a time. {@code chunkRows} must be at least 1. */
     public RowReader readRows(int chunkRows) throws IOException {
         return RowReader.open(folder.resolve("base.f16"), folder.resolve("base.meta.jsonl.gz"), dim(), rows, chunkRows);
     }
@@ -94,7 +95,7 @@ public final class DataFolder {
         long width = (long) dim * Short.BYTES;
         long bytes = Files.size(file);
         if (bytes == 0 || bytes % width != 0 || bytes / width > Integer.MAX_VALUE) {
-            throw new DataFolderException(file, bytes + " bytes are not a number of vectors of " + dim + " half floats");
+            throw new DataFolderException(file, bytes + " bytes are not a whole number of vectors of " + dim + " half floats");
         }
         return Math.toIntExact(bytes / width);
     }

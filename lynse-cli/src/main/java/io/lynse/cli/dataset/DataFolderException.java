@@ -2,7 +2,7 @@ package io.lynse.cli.dataset;
 
 import java.nio.file.Path;
 
-/** A data folder that is not what it should be; the message names the file and the expected form. */
+/** Thrown when a dataset is incomplete or malformed. The message names the file and the expected format. */
 public final class DataFolderException extends RuntimeException {
 
     DataFolderException(Path file, String problem) {

@@ -13,7 +13,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads a gzipped file of one JSON object per line, line by line; line i belongs to row i. */
+/** Reads a gzipped JSON Lines file, in which line i describes row i. */
 final class MetadataLines implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -36,7 +36,7 @@ final class MetadataLines implements AutoCloseable {
         }
     }
 
-    /** The next row's texts; null at the end of the file. */
+    /** Returns the texts of the next row, or null at the end of the file. */
     @Nullable PackageText read() throws IOException {
         String line = lines.readLine();
         if (line == null) return null;
@@ -54,7 +54,7 @@ final class MetadataLines implements AutoCloseable {
             JsonNode object = JSON.readTree(line);
             if (object.isObject()) return object;
         } catch (JacksonException malformed) {
-            // told below, with the line's number
+            // Reported below, with the line number.
         }
         throw new DataFolderException(file, "line " + (next + 1) + " is not a JSON object");
     }

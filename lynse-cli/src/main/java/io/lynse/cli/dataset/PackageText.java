@@ -1,9 +1,9 @@
 package io.lynse.cli.dataset;
 
-/** What a person reads of a row or a query; texts that the metadata lacks are empty. */
+/** The displayable texts of a row or a query. A text that is missing from the metadata is empty. */
 public record PackageText(String name, String section, String description) {
 
-    /** The text that was embedded for a query. */
+    /** Returns the text that was embedded for a query. */
     public String asQuery() {
         if (description.isEmpty()) return name;
         return name.isEmpty() ? description : name + ": " + description;

@@ -2,24 +2,24 @@ package io.lynse.cli.dataset;
 
 import java.util.List;
 
-/** Which share of the exact nearest rows was found. */
+/** Computes the fraction of the true nearest neighbors that searches returned. */
 public final class Recall {
 
     private Recall() {}
 
     /**
-     * Recall at {@code k} over all queries of a folder.
+     * Returns recall at {@code k} over all queries of a dataset.
      *
-     * @param found   ids found per query, in the order of the queries; more than {@code k} are cut
-     * @param queries the exact answers
-     * @param k       at least 1
-     * @return 0 to 1: found exact neighbours over all exact neighbours; an id found twice counts once
-     * @throws IllegalArgumentException if the number of answers is not the number of queries
+     * @param k at least 1
+     * @param found the ids returned for each query, in query order; only the first {@code k} count
+     * @param queries provides the ground truth
+     * @return the fraction of true neighbors found, from 0 to 1; a repeated id counts once
+     * @throws IllegalArgumentException if the number of results differs from the number of queries
      */
     public static double at(int k, List<long[]> found, Queries queries) {
         if (k < 1) throw new IllegalArgumentException("k must be at least 1: " + k);
         if (found.size() != queries.count()) {
-            throw new IllegalArgumentException(found.size() + " answers for " + queries.count() + " queries");
+            throw new IllegalArgumentException(found.size() + " results for " + queries.count() + " queries");
         }
         long hits = 0;
         long expected = 0;

@@ -3,13 +3,13 @@ package io.lynse.cli.dataset;
 import java.util.List;
 
 /**
- * Consecutive rows of a data folder.
+ * Consecutive rows of a dataset.
  *
- * @param firstId id of the first row; the others follow
- * @param vectors half floats, little-endian, row after row, as they lie in the file
- * @param texts   one per row
+ * @param firstId id of the first row; the other ids are consecutive
+ * @param vectors half floats, little-endian, in row-major order, as stored in the file
+ * @param texts one per row
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record RowChunk(int firstId, byte[] vectors, List<PackageText> texts) {
 
     public int rows() {

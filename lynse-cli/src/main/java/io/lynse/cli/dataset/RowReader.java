@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over the rows of a data folder, a chunk at a time; holds one chunk. For one thread. */
+/** Reads the rows of a dataset sequentially, one chunk at a time. Not thread-safe. */
 public final class RowReader implements AutoCloseable {
 
     private final Path metadataFile;
@@ -37,9 +37,9 @@ public final class RowReader implements AutoCloseable {
     }
 
     /**
-     * Reads on.
+     * Reads the next chunk. Only the last chunk can be partial.
      *
-     * @return the next chunk, full unless it is the last; null behind the last row
+     * @return the chunk, or null after the last row
      * @throws DataFolderException if there are fewer metadata lines than vectors, or a line is malformed
      */
     public @Nullable RowChunk read() throws IOException {

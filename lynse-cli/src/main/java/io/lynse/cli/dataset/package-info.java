@@ -1,4 +1,4 @@
-/** Reads a data folder: half-float vectors, their metadata, queries and the exact answers. */
+/** Reads a dataset: half-float vectors, their metadata, queries and ground truth. */
 @NullMarked
 package io.lynse.cli.dataset;
 

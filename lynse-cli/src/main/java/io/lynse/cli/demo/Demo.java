@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The demo from the first process to the last figure; {@link DemoCommand} reads its options and ends it. */
+/** Runs the steps of the demo: wait for the nodes, load, search and measure. {@link DemoCommand} handles options and cleanup. */
 final class Demo {
 
     static final Target TARGET = new Target("demo", "packages");
@@ -39,7 +39,11 @@ final class Demo {
         this.out = out;
     }
 
-    /** @throws CommandFailed if a node ends, or is not ready after five minutes */
+    /**
+     * Runs the demo and returns its measurements.
+     *
+     * @throws CommandFailed if a node exits, or is not ready within five minutes
+     */
     DemoFigures run() throws IOException, InterruptedException {
         try (var client = new LynseClient(URI.create(plan.coordinatorUri()), null, CALL_MAX)) {
             awaitReady();
@@ -56,23 +60,23 @@ final class Demo {
         }
     }
 
-    /** The figures for a person. */
+    /** Prints the measurements as text. */
     void print(DemoFigures figures) {
         Queries queries = data.queries();
-        out.printf("%n  recall@10   %.4f   (%d queries against the exact answers)%n", figures.recallAt10(), queries.count());
+        out.printf("%n  recall@10   %.4f   (%d queries against the ground truth)%n", figures.recallAt10(), queries.count());
         out.printf("  ingest      %,.0f vectors/s acknowledged   (%d connections, batches of %,d)%n", figures.ingestRowsPerSecond(), Loader.CONNECTIONS, Loader.BATCH_ROWS);
         out.printf("  search      p50 %.1f ms on one connection, %,.0f searches/s on %d%n", figures.searchP50Millis(), figures.searchQps(), SearchTrial.CONNECTIONS);
     }
 
-    /** Where the cluster can be asked while the demo stays up. */
+    /** Prints the coordinator's address and example requests. */
     void printAddresses() {
         String uri = plan.coordinatorUri();
-        out.printf("%nThe cluster is up. Its coordinator: %s   (logs and data: %s)%n", uri, plan.folder());
+        out.printf("%nThe cluster is running. Coordinator: %s   (logs and data: %s)%n", uri, plan.folder());
         out.printf("  curl '%s/cluster_info?tables=false'%n", uri);
         out.printf("  curl -s %s/head -H 'content-type: application/json' -d '{\"database_name\": \"%s\", \"collection_name\": \"%s\", \"n\": 1}'%n",
                 uri, TARGET.database(), TARGET.collection());
         out.printf("  curl -s %s/search -H 'content-type: application/json' -d @%s%n", uri, searchFile());
-        out.printf("%nCtrl-C ends it and removes everything.%n");
+        out.printf("%nPress Ctrl-C to stop the cluster and delete its data.%n");
     }
 
     private Path searchFile() {

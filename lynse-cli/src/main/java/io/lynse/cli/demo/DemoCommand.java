@@ -20,28 +20,28 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Starts a cluster on this machine (a coordinator, two shard groups of a primary and a replica: five processes), loads real "
-                    + "embeddings, shows five searches and what it measured, and stays up until Ctrl-C. Builds what is not built yet."
+            "Starts a local cluster of five processes (a coordinator and two shard groups, each with a primary and a replica), loads real "
+                    + "embeddings, shows five searches and measurements, and runs until Ctrl-C. Builds the project first if necessary."
         })
 public final class DemoCommand implements Callable<Integer> {
 
-    private static final int INTERRUPTED = 130; // as shells have it for Ctrl-C
+    private static final int INTERRUPTED = 130; // the shell's exit code for Ctrl-C
 
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--once", description = "stop after the figures; the last line of the output is one JSON object with them")
+    @Option(names = "--once", description = "exit after the measurements, and print them as one JSON object on the last line")
     private boolean once;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "folder with base.f16, base.meta.jsonl.gz, queries.f16, queries.meta.jsonl.gz and "
+    @Option(names = "--data", paramLabel = "DIR", description = "directory with base.f16, base.meta.jsonl.gz, queries.f16, queries.meta.jsonl.gz and "
             + "queries.gt100.i32; default: samples/debian-packages")
     private @Nullable Path data;
 
-    @Option(names = "--port", paramLabel = "PORT", defaultValue = "7637", description = "the coordinator's port; the shard nodes take the four after it, "
-            + "and gRPC listens 10000 above each; default ${DEFAULT-VALUE}")
+    @Option(names = "--port", paramLabel = "PORT", defaultValue = "7637", description = "the coordinator's port; the shard nodes use the next four ports, "
+            + "and each node's gRPC port is its HTTP port plus 10000; default ${DEFAULT-VALUE}")
     private int port;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this text")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
@@ -51,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
         DataFolder folder = DataFolder.open(data == null ? home.resolve("samples/debian-packages") : data);
         ClusterPlan plan = plan();
         var progress = Progress.onStandardOutput();
-        // The hook also runs on Ctrl-C and SIGTERM, wherever the demo is by then.
+        // The hook also runs on Ctrl-C and SIGTERM, at any stage of the demo.
         var cluster = LocalCluster.start(plan, home.resolve("bin/lynse"));
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "demo-cleanup"));
         try {
@@ -64,14 +64,14 @@ public final class DemoCommand implements Callable<Integer> {
             return 0;
         } catch (RuntimeException failure) {
             progress.interrupt();
-            if (cluster.isClosing()) return INTERRUPTED; // the nodes were taken from under the demo: not worth a message
+            if (cluster.isClosing()) return INTERRUPTED; // the shutdown hook stopped the nodes, so the failure is expected
             throw explained(failure, cluster);
         }
     }
 
     private static Path home() {
         String home = System.getProperty("lynse.home");
-        if (home == null) throw new CommandFailed("start the demo by bin/lynse demo: it starts the nodes through bin/lynse too");
+        if (home == null) throw new CommandFailed("start the demo with bin/lynse demo: the demo needs that launcher to start its nodes");
         return Path.of(home);
     }
 
@@ -85,7 +85,7 @@ public final class DemoCommand implements Callable<Integer> {
         return new ClusterPlan(port, Files.createTempDirectory("lynse-demo-"));
     }
 
-    // A node may be killed on purpose, to see what happens: that is told, and the rest stays.
+    // The user may kill a node on purpose. Report the exit and keep the other nodes running.
     private static void stay(Demo demo, LocalCluster cluster) throws InterruptedException {
         demo.printAddresses();
         cluster.onEnd(ended -> {

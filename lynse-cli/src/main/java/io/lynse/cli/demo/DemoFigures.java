@@ -4,17 +4,17 @@ import java.util.LinkedHashMap;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What the demo measured, all through the coordinator's public port.
+ * The demo's measurements, all taken through the coordinator's HTTP port.
  *
- * @param vectors           rows acknowledged and counted by the cluster
- * @param recallAt10        0 to 1, over all queries of the folder
- * @param searchP50Millis   median of one search on one connection
- * @param searchQps         searches per second on {@link SearchTrial#CONNECTIONS} connections
+ * @param vectors rows acknowledged and counted by the cluster
+ * @param recallAt10 from 0 to 1, over all queries of the dataset
+ * @param searchP50Millis median search latency on one connection
+ * @param searchQps searches per second on {@link SearchTrial#CONNECTIONS} connections
  * @param ingestRowsPerSecond acknowledged rows per second, from the first byte sent to the last acknowledgement
  */
 record DemoFigures(long vectors, int dim, double recallAt10, double searchP50Millis, double searchQps, double ingestRowsPerSecond) {
 
-    /** One JSON object on one line: the last line of {@code lynse demo --once}. */
+    /** Returns single-line JSON, which is the last line that {@code lynse demo --once} prints. */
     String toJson() {
         var json = new LinkedHashMap<String, Object>();
         json.put("vectors", vectors);
@@ -26,7 +26,7 @@ record DemoFigures(long vectors, int dim, double recallAt10, double searchP50Mil
         return JsonMapper.shared().writeValueAsString(json);
     }
 
-    // Downwards: a figure must never look better than it was.
+    // Rounds down, so that recall and throughput are never overstated.
     private static double rounded(double value, double steps) {
         return Math.floor(value * steps) / steps;
     }

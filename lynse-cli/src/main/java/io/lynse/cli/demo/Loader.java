@@ -22,10 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads a data folder: some connections, each of which takes the next thousand rows, sends them and waits for the
- * acknowledgement. Memory stays at one batch per connection, however large the folder is.
- */
+/** Loads a dataset over several connections. Each connection reads the next batch of rows, sends it and waits for the acknowledgement, so memory use is one batch per connection. */
 final class Loader {
 
     static final int BATCH_ROWS = 1000;
@@ -42,9 +39,9 @@ final class Loader {
     }
 
     /**
-     * Loads all rows of a folder.
+     * Loads all rows of a dataset.
      *
-     * @param acknowledged called after each batch with the rows acknowledged so far, by several threads
+     * @param acknowledged called after each batch, from several threads, with the number of rows acknowledged so far
      * @return rows per second, from the first byte read to the last acknowledgement
      */
     double load(DataFolder folder, LongConsumer acknowledged) throws IOException, InterruptedException {
@@ -72,13 +69,13 @@ final class Loader {
         }
     }
 
-    // A batch that was refused as "not now" is not in, so sending it again is safe.
+    // A batch that was rejected with a temporary error was not written, so a retry is safe.
     private void send(int dim, RowChunk chunk) {
         ByteBuffer fields = fields(chunk.texts());
         Retry.during(HttpFailure::isTemporary, () -> client.addHalfFloats(target, dim, chunk.firstId(), chunk.rows(), chunk.vectors(), fields.duplicate()));
     }
 
-    /** The LDBF1 payload of some rows: name, section and description. */
+    /** Encodes the name, section and description of each row as an LDBF1 payload. */
     static ByteBuffer fields(List<PackageText> texts) {
         var records = new FieldWriter();
         for (PackageText text : texts) {

@@ -2,10 +2,7 @@ package io.lynse.cli.demo;
 
 import java.io.PrintStream;
 
-/**
- * Tells how far the demo is. On a terminal the line of a running step is written over; elsewhere a step is told
- * when it starts and when it is done.
- */
+/** Prints the demo's progress. On a terminal, the line of the current step is updated in place. Otherwise one line is printed when a step starts and one when it ends. */
 final class Progress {
 
     private static final int LINE_MAX = 100;
@@ -19,7 +16,7 @@ final class Progress {
         this.terminal = terminal;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // it is null again since JDK 25 when there is no terminal
+    @SuppressWarnings("SystemConsoleNull") // since JDK 25, System.console() returns null again if there is no terminal
     static Progress onStandardOutput() {
         var console = System.console();
         return new Progress(System.out, console != null && console.isTerminal());
@@ -31,7 +28,7 @@ final class Progress {
         else out.println(step + " ...");
     }
 
-    /** How far the running step is. */
+    /** Updates the line of the current step. */
     void update(String step) {
         if (terminal) overwrite(step);
     }
@@ -46,7 +43,7 @@ final class Progress {
         }
     }
 
-    /** Ends the line of a running step, so that other output starts a line of its own. */
+    /** Ends the line of the current step, so that other output starts on a new line. */
     void interrupt() {
         if (running && terminal) out.println();
         running = false;

@@ -12,16 +12,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/**
- * Measures searches with all queries of a folder, in three passes: the first is compared with the exact answers and at the
- * same time warms the services up, the second is timed on one connection, the third on several.
- */
+/** Runs all queries of a dataset in three passes. The first measures recall and warms up the services. The second measures latency on one connection. The third measures throughput on several connections. */
 final class SearchTrial {
 
     static final int K = 10;
     static final int CONNECTIONS = 8;
 
-    /** Recall from 0 to 1; the median on one connection; searches per second on {@link #CONNECTIONS}. */
+    /** Recall from 0 to 1, median latency on one connection, and searches per second on {@link #CONNECTIONS} connections. */
     record Result(double recall, double p50Millis, double qps) {}
 
     private final LynseClient client;
@@ -71,7 +68,7 @@ final class SearchTrial {
         return queries.count() * 1e9 / (System.nanoTime() - start);
     }
 
-    /** The value that half of the measurements, at least one, do not exceed. */
+    /** Returns the lower median of a non-empty array. */
     static long median(long[] nanos) {
         long[] sorted = nanos.clone();
         Arrays.sort(sorted);

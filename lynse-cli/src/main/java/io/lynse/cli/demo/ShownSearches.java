@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/** A handful of searches printed so that a person can say whether the answers make sense. */
+/** Prints a few example searches, so that the user can judge the results. */
 final class ShownSearches {
 
     static final int COUNT = 5;
@@ -21,7 +21,7 @@ final class ShownSearches {
 
     private ShownSearches() {}
 
-    /** The first queries of different sections, so that five searches show five subjects; fewer if there are fewer sections. */
+    /** Returns the first query of each section, up to {@link #COUNT}, so that the examples cover different subjects. */
     static List<Integer> choose(List<PackageText> queries) {
         var sections = new HashSet<String>();
         var chosen = new ArrayList<Integer>();
@@ -45,7 +45,7 @@ final class ShownSearches {
         return line.length() <= LINE_MAX ? line : line.substring(0, LINE_MAX - 3) + "...";
     }
 
-    /** @param halfFloats little-endian */
+    /** Decodes little-endian half floats. */
     static float[] floats(byte[] halfFloats) {
         ByteBuffer in = ByteBuffer.wrap(halfFloats).order(ByteOrder.LITTLE_ENDIAN);
         float[] vector = new float[halfFloats.length / Short.BYTES];

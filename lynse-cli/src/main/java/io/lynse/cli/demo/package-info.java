@@ -1,4 +1,4 @@
-/** {@code lynse demo}: a real cluster, real data, searches that a person can judge. */
+/** Implements {@code lynse demo}, which starts a local cluster, loads real data and shows example searches. */
 @NullMarked
 package io.lynse.cli.demo;
 

@@ -36,13 +36,13 @@ class ClusterPlanTest {
         assertThat(groups.path(1).path("primary").stringValue()).isEqualTo("http://127.0.0.1:7640");
         assertThat(groups.path(1).path("replicas").path(0).stringValue()).isEqualTo("http://127.0.0.1:7641");
         assertThat(config.path("metadata_owners")).extracting(JsonNode::stringValue)
-                .as("any one of three may be lost").containsExactly("http://127.0.0.1:7638", "http://127.0.0.1:7639", "http://127.0.0.1:7640");
+                .as("the quorum survives the loss of any one node").containsExactly("http://127.0.0.1:7638", "http://127.0.0.1:7639", "http://127.0.0.1:7640");
     }
 
     @Test
     void refusesAFirstPortWithoutRoomForTheOthers() {
         assertThat(new ClusterPlan(65_531, Path.of("/tmp/x")).nodes().getLast().port()).isEqualTo(65_535);
-        assertThatThrownBy(() -> new ClusterPlan(65_532, Path.of("/tmp/x"))).hasMessage("the first port must be 1 to 65531: 65532");
-        assertThatThrownBy(() -> new ClusterPlan(0, Path.of("/tmp/x"))).hasMessage("the first port must be 1 to 65531: 0");
+        assertThatThrownBy(() -> new ClusterPlan(65_532, Path.of("/tmp/x"))).hasMessage("the first port must be between 1 and 65531, got 65532");
+        assertThatThrownBy(() -> new ClusterPlan(0, Path.of("/tmp/x"))).hasMessage("the first port must be between 1 and 65531, got 0");
     }
 }

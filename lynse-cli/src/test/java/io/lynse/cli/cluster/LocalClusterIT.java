@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The processes of a cluster, with a launcher whose nodes only write their pid and wait. */
+/** Tests process management with a fake launcher, whose nodes only record their pid and sleep. */
 class LocalClusterIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -79,7 +79,7 @@ class LocalClusterIT {
             assertThat(ended.name()).isEqualTo("sg0-replica");
             assertThat(ended.exitCode()).isEqualTo(7);
             assertThat(ended.byRequest()).isFalse();
-            assertThat(ended.description()).contains("sg0-replica ended (exit code 7)", "the disk is on fire");
+            assertThat(ended.description()).contains("sg0-replica exited (exit code 7)", "the disk is on fire");
             assertThat(cluster.ended()).contains(ended);
         }
     }
@@ -90,14 +90,14 @@ class LocalClusterIT {
         try (var taken = new ServerSocket(first + 2, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> LocalCluster.start(new ClusterPlan(first, data), launcher))
                     .isInstanceOf(CommandFailed.class)
-                    .hasMessageContaining("port " + taken.getLocalPort() + ", meant for sg0-replica, is taken")
+                    .hasMessageContaining("port " + taken.getLocalPort() + " for sg0-replica is already in use")
                     .hasMessageContaining("--port");
         }
         assertThat(folder.resolve("pids")).doesNotExist();
         assertThat(data).doesNotExist();
     }
 
-    /** The owner of the cluster is a JVM of its own here, killed with signal 9. */
+    /** Starts the cluster from a separate JVM, and kills that JVM with SIGKILL. */
     @Test
     void nothingIsLeftEvenWhenItsOwnerIsKilled() throws IOException {
         Process owner = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -136,7 +136,7 @@ class LocalClusterIT {
         return LocalCluster.start(new ClusterPlan(fivePortsInARow(), data), launcher);
     }
 
-    // Nobody can reserve ports: they were free a moment ago, and are below those that the system hands out itself.
+    // Ports cannot be reserved. These were just free, and are below the ephemeral port range.
     private static int fivePortsInARow() throws IOException {
         var sockets = new ArrayList<ServerSocket>();
         for (int attempt = 0; attempt < 20; attempt++) {
@@ -145,13 +145,13 @@ class LocalClusterIT {
                 for (int port = first; port < first + 5; port++) sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
                 return first;
             } catch (BindException taken) {
-                // The next five, then.
+                // Try another range.
             } finally {
                 for (ServerSocket socket : sockets) socket.close();
                 sockets.clear();
             }
         }
-        throw new IllegalStateException("no five ports in a row are free");
+        throw new IllegalStateException("found no five consecutive free ports");
     }
 
     private List<ProcessHandle> awaitNodes() {

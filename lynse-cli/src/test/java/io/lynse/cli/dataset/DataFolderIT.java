@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A folder of 5 rows and 2 queries of 3 dimensions, and what becomes of it when it is damaged; then the sample itself. */
+/** Tests valid and malformed versions of a tiny dataset (5 rows, 2 queries, 3 dimensions), and the bundled sample. */
 class DataFolderIT {
 
     static final int DIM = 3;
@@ -76,7 +76,7 @@ class DataFolderIT {
     @Test
     void refusesVectorsThatAreCutShort() throws IOException {
         Files.write(folder.resolve("base.f16"), new byte[5 * DIM * 2 - 1]);
-        assertThatThrownBy(() -> DataFolder.open(folder)).hasMessageContaining("base.f16: 29 bytes are not a number of vectors of 3 half floats");
+        assertThatThrownBy(() -> DataFolder.open(folder)).hasMessageContaining("base.f16: 29 bytes are not a whole number of vectors of 3 half floats");
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class RecallTest {
 
-    // Two queries of one dimension; the exact neighbours of the first are 7 3 5 9, of the second 1 2 4 8.
+    // Two one-dimensional queries. Their true neighbors are 7 3 5 9 and 1 2 4 8.
     static final Queries QUERIES = new Queries(1, new byte[4],
             List.of(new PackageText("a", "", ""), new PackageText("b", "", "")), new int[] {7, 3, 5, 9, 1, 2, 4, 8}, 4);
 
@@ -22,9 +22,9 @@ class RecallTest {
             arguments("order does not matter",         2, List.of(ids(3, 7), ids(2, 1)), 1.0),
             arguments("one of four missed",            2, List.of(ids(7, 5), ids(1, 2)), 0.75),
             arguments("nothing found",                 2, List.of(ids(), ids(9, 9)), 0.0),
-            arguments("found behind k does not count", 2, List.of(ids(9, 9, 7, 3), ids(1, 2)), 0.5),
-            arguments("an id twice counts once",       2, List.of(ids(7, 7), ids(1, 2)), 0.75),
-            arguments("k beyond what the folder knows", 9, List.of(ids(7, 3, 5, 9), ids(1, 2, 4, 0)), 0.875));
+            arguments("hits after the first k are ignored", 2, List.of(ids(9, 9, 7, 3), ids(1, 2)), 0.5),
+            arguments("a repeated id counts once",       2, List.of(ids(7, 7), ids(1, 2)), 0.75),
+            arguments("k exceeds the ground truth depth", 9, List.of(ids(7, 3, 5, 9), ids(1, 2, 4, 0)), 0.875));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -34,7 +34,7 @@ class RecallTest {
 
     @Test
     void refusesAnswersThatDoNotMatchTheQueries() {
-        assertThatThrownBy(() -> Recall.at(2, List.of(ids(7, 3)), QUERIES)).hasMessage("1 answers for 2 queries");
+        assertThatThrownBy(() -> Recall.at(2, List.of(ids(7, 3)), QUERIES)).hasMessage("1 results for 2 queries");
         assertThatThrownBy(() -> Recall.at(0, List.of(), QUERIES)).hasMessage("k must be at least 1: 0");
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the demo sends, and what it makes of the answers, against a stub over real HTTP. */
+/** Tests the demo's requests and its handling of responses against a stub HTTP server. */
 class DemoClientIT {
 
     static final Target TARGET = new Target("d", "c");
@@ -75,7 +75,7 @@ class DemoClientIT {
         stub.on("/add_binary_ids", asked -> Answer.error(400, "{\"error\":\"external id 7 already exists\",\"code\":\"invalid_argument\"}"));
         assertThatThrownBy(() -> new Loader(client, TARGET).load(DataFolder.open(SAMPLE), rows -> {}))
                 .isInstanceOf(HttpFailure.class)
-                .hasMessage("/add_binary_ids answered 400: external id 7 already exists");
+                .hasMessage("/add_binary_ids returned HTTP 400: external id 7 already exists");
     }
 
     @Test
@@ -101,7 +101,7 @@ class DemoClientIT {
     @Test
     void measuresAllQueriesInThreePasses() throws Exception {
         var data = DataFolder.open(SAMPLE);
-        // The right answers, but for one query in which the best is missing.
+        // Returns the ground truth, except that one query misses its nearest row.
         stub.on("/search_binary", asked -> {
             int query = 0;
             while (!Arrays.equals(asked.body(), data.queries().vector(query))) query++;
@@ -129,7 +129,7 @@ class DemoClientIT {
     void saysWhereNothingAnswers() {
         stub.close();
         URI uri = stub.uri();
-        assertThatThrownBy(() -> client.clusterInfo()).isInstanceOf(LynseUnreachable.class).hasMessageStartingWith("nothing answers at " + uri);
+        assertThatThrownBy(() -> client.clusterInfo()).isInstanceOf(LynseUnreachable.class).hasMessageStartingWith("no response from " + uri);
         assertThat(client.isReady()).isFalse();
     }
 }

@@ -14,19 +14,17 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** Answers as it was told to and remembers what it was asked. */
+/** A stub HTTP server that returns configured responses and records the requests. */
 public final class StubCoordinator implements AutoCloseable {
 
-    /** One request. */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record Asked(String method, String path, String query, Map<String, String> headers, byte[] body) {
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
     }
 
-    /** One answer. */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record Answer(int status, byte[] body) {
         public static Answer ok(String params) {
             return new Answer(200, ("{\"status\":\"success\",\"params\":" + params + "}").getBytes(StandardCharsets.UTF_8));

@@ -25,10 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/**
- * {@code bin/lynse} itself, in a project folder and on a PATH made up for the test: java and mvn are scripts that print how
- * they were called, so nothing is started and nothing is built.
- */
+/** Tests {@code bin/lynse} with a temporary project directory and PATH. The {@code java} and {@code mvn} commands are scripts that print their arguments, so nothing is started or built. */
 class LauncherIT {
 
     static final String SHARD = "lynse-shard-service";
@@ -51,13 +48,13 @@ class LauncherIT {
         jdk = folder.resolve("jdk-25");
         path = Files.createDirectories(folder.resolve("path"));
         for (String tool : TOOLS) script(path.resolve(tool), "exec " + which(tool) + " \"$@\"");
-        // Like readlink on macOS before 12.3, this one has no -f option.
+        // Like readlink on macOS before 12.3, this stub has no -f option.
         script(path.resolve("readlink"), "[ $# = 1 ] && exec " + which("readlink") + " \"$1\"");
         script(path.resolve("uname"), "echo Linux");
         script(jdk.resolve("bin/java"), "for word in \"$@\"; do echo \"$word\"; done; echo \"pid $$\"");
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"25.0.3\"\n");
         Files.createDirectories(home.resolve("bin"));
-        // The folders of this very machine must not count.
+        // Keep the launcher from reading this machine's system directories.
         String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library|proc|sys)/", folder + "/none/");
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
@@ -70,7 +67,7 @@ class LauncherIT {
         }
     }
 
-    // arguments, environment, the module whose jar is started, what it is given
+    // Columns: command line, environment, the module whose jar must start, and the arguments passed to it.
     static final List<Arguments> ROLES = List.of(
             arguments("serve --port 1", Map.of(), SHARD, List.of("--port", "1")),
             arguments("run --port 1", Map.of(), SHARD, List.of("--port", "1")),
@@ -215,12 +212,12 @@ class LauncherIT {
         Files.setLastModifiedTime(archive, Files.getLastModifiedTime(jar(SHARD)));
         Ran prepared = run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--port", "1"));
         assertThat(prepared.out).containsSubsequence("-XX:SharedArchiveFile=" + archive, "-jar", start(SHARD).resolve("app.jar").toString(), "--port", "1");
-        assertThat(prepared.out.getLast()).as("the JVM itself").isEqualTo("pid " + prepared.pid);
+        assertThat(prepared.out.getLast()).as("the launcher is replaced by the JVM").isEqualTo("pid " + prepared.pid);
     }
 
     @Test
     void preparesByAStartThatSeesNothingOfTheEnvironment() throws Exception {
-        // A JDK that makes the files which the real one would.
+        // A fake JDK that creates the same files as the real one.
         script(jdk.resolve("bin/java"), """
                 for word in "$@"; do
                   echo "$word"
@@ -238,7 +235,7 @@ class LauncherIT {
 
         run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
         assertThat(Files.readAllLines(start(SHARD).resolveSibling("start.log")))
-                .containsSubsequence("-cp", start(SHARD).resolve("app.jar").toString(), "io.lynse.shard.app.Rehearsal", "--port", "0", "key none");
+                .containsSubsequence("-cp", start(SHARD).resolve("app.jar").toString(), "io.lynse.shard.app.CdsTrainingRun", "--port", "0", "key none");
     }
 
     @Test

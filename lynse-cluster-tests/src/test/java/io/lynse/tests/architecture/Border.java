@@ -3,10 +3,10 @@ package io.lynse.tests.architecture;
 import com.tngtech.archunit.lang.ArchRule;
 
 /**
- * One border and the class that crosses it.
+ * An architecture rule, with a sample class that violates it.
  *
- * @param rule      holds for every class of the product
- * @param offender  simple name of the class below the package {@code bad} that breaks it
+ * @param rule must hold for every production class
+ * @param offender simple name of the class under the package {@code bad} that violates the rule
  */
 record Border(String name, ArchRule rule, String offender) {
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Every border of DESIGN.md section 2 and STYLE.md section 1, each with the bad example that crosses it. */
+/** All dependency rules between modules and packages, each with a sample class that violates it. */
 final class Borders {
 
     private static final String[] SPRING = {"org.springframework.."};
@@ -56,7 +56,7 @@ final class Borders {
 
     private Border module(String module, String offender) {
         ArchRule rule = classes().that().resideInAPackage(layout.below(module)).should(Conditions.seeOnlyModules(layout, Layout.maySee(module)));
-        return new Border(module + " sees only the modules below it", rule, offender);
+        return new Border(module + " depends only on the modules below it", rule, offender);
     }
 
     private List<Border> libraries() {
@@ -67,26 +67,26 @@ final class Borders {
                         noClasses().that().resideInAPackage(layout.below("storage")).should().dependOnClassesThat(
                                 nameMatching(".*\\.model\\.(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
                         "StorageWithVectors"),
-                new Border("the engine knows no Spring", neither("engine", SPRING), "EngineWithSpring"),
-                new Border("the engine knows no gRPC", neither("engine", GRPC), "EngineWithGrpc"),
-                new Border("the engine knows no HTTP", neither("engine", HTTP), "EngineWithHttp"),
-                new Border("the shared language knows no Spring", neither("model", SPRING), "WordWithSpring"),
-                new Border("the shared language does no network or file access",
+                new Border("the engine does not use Spring", neither("engine", SPRING), "EngineWithSpring"),
+                new Border("the engine does not use gRPC", neither("engine", GRPC), "EngineWithGrpc"),
+                new Border("the engine does not use HTTP", neither("engine", HTTP), "EngineWithHttp"),
+                new Border("the model does not use Spring", neither("model", SPRING), "WordWithSpring"),
+                new Border("the model does no network or file I/O",
                         neither("model", "java.net..", "java.nio.file..", "java.nio.channels..", "io.grpc.."), "WordWithFile"),
-                new Border("only edges and wiring know Spring in a service", onlyEdgesKnowSpring(), "FeatureWithSpring"),
-                new Border("Lucene stays in the engine", onlyIn("org.apache.lucene..", "engine", "bench.baseline"), "ShardWithLucene"),
-                new Border("hashing of buckets stays in the metadata", onlyIn("org.bouncycastle..", "metadata"), "CoordinatorWithBouncyCastle"),
-                new Border("Raft stays with the owners of the metadata", onlyIn("org.apache.ratis..", "shard.owner"), "CoordinatorWithRaft"),
-                new Border("circuit breakers stay with the prober and the wiring",
+                new Border("only the app, http and grpc packages of a service use Spring", onlyEdgesKnowSpring(), "FeatureWithSpring"),
+                new Border("only the engine uses Lucene", onlyIn("org.apache.lucene..", "engine", "bench.baseline"), "ShardWithLucene"),
+                new Border("only the metadata module uses the bucket hash library", onlyIn("org.bouncycastle..", "metadata"), "CoordinatorWithBouncyCastle"),
+                new Border("only the metadata owners use Raft", onlyIn("org.apache.ratis..", "shard.owner"), "CoordinatorWithRaft"),
+                new Border("only the prober and the application wiring use circuit breakers",
                         onlyIn("io.github.resilience4j..", "coordinator.health", "coordinator.app"), "WriteWithBreaker"),
-                new Border("the command line talks HTTP by the JDK alone",
+                new Border("the CLI uses only the JDK for HTTP",
                         classes().that().resideInAPackage(layout.below("cli")).should().onlyDependOnClassesThat(resideInAnyPackage(
                                 "java..", "jdk.incubator.vector..", "picocli..", "tools.jackson..", "com.fasterxml.jackson.annotation..",
                                 "org.jspecify..", layout.below("cli"), layout.below("model"), layout.below("error"), layout.below("wire"))),
                         "CommandWithGrpc"));
     }
 
-    /** What a state machine must not touch, so that every owner reaches the same image (invariant 5). */
+    /** The metadata state machine must be deterministic, so that every owner reaches the same image. */
     private List<Border> purity() {
         return List.of(
                 new Border("metadata is pure: records, collections and one hash",
@@ -111,16 +111,13 @@ final class Borders {
                         "MetadataWithRandom"));
     }
 
-    /**
-     * Generated messages are seen by the mapping, by the log's readers and writers, and where a service meets the other one, or owners each other.
-     * The public HTTP API and the command line speak records or JSON alone.
-     */
+    /** Generated protobuf messages are confined to the wire mapping, the log's readers and writers, and the calls between nodes. The public HTTP API and the CLI use only records and JSON. */
     private List<Border> wire() {
         return List.of(
-                new Border("words know no message", knowsNoMessage("model"), "WordWithMessage"),
-                new Border("the public HTTP API knows no message", knowsNoMessage("http"), "RouteWithMessage"),
-                new Border("the command line knows no message", knowsNoMessage("cli"), "CommandWithMessage"),
-                new Border("on the coordinator only the shard client knows messages",
+                new Border("the model does not use protobuf messages", knowsNoMessage("model"), "WordWithMessage"),
+                new Border("the public HTTP API does not use protobuf messages", knowsNoMessage("http"), "RouteWithMessage"),
+                new Border("the CLI does not use protobuf messages", knowsNoMessage("cli"), "CommandWithMessage"),
+                new Border("in the coordinator, only the shard client uses protobuf messages",
                         noClasses().that().resideInAPackage(layout.below("coordinator")).and().resideOutsideOfPackage(layout.below("coordinator.shardclient"))
                                 .should().dependOnClassesThat().resideInAPackage(layout.below("wire.v1")), "CoordinatorWithMessage"),
                 new Border("channels, stubs and servers stay at the edges of a service",
@@ -141,9 +138,9 @@ final class Borders {
                 acyclic("http", "Loop"),
                 acyclic("shard", "Round"),
                 acyclic("coordinator", "Orbit"),
-                new Border("a feature leaves the internals of another alone",
+                new Border("a feature does not use the internals of another feature",
                         classes().that().resideInAPackage(layout.root() + "..").should(Conditions.leaveInternalsAlone(layout)), "PriesIntoRaft"),
-                new Border("features do not call back into the engine's front",
+                new Border("engine features do not depend on the Engine facade",
                         noClasses().that().resideInAPackage(layout.root() + ".engine.*..")
                                 .should().dependOnClassesThat(nameMatching(".*\\.engine\\.Engine")), "FeatureCallsFront"));
     }
@@ -163,15 +160,15 @@ final class Borders {
     private List<Border> habits() {
         String ours = layout.root() + "..";
         return List.of(
-                new Border("every package says what it is and is @NullMarked",
+                new Border("every package has a package-info and is @NullMarked",
                         classes().that().resideInAPackage(ours).and().resideOutsideOfPackage(layout.below("wire.v1"))
                                 .should(Conditions.lieInNullMarkedPackage()), "NoPackageInfo"),
-                new Border("a class is named for what it is",
+                new Border("no class is named Util, Helper or Manager",
                         noClasses().that().resideInAPackage(ours)
                                 .should().haveSimpleNameEndingWith("Utils").orShould().haveSimpleNameEndingWith("Util")
                                 .orShould().haveSimpleNameEndingWith("Helper").orShould().haveSimpleNameEndingWith("Helpers")
                                 .orShould().haveSimpleNameEndingWith("Manager"), "RowHelper"),
-                new Border("a package is named for its feature",
+                new Border("no package is named util, helper, common or misc",
                         noClasses().that().resideInAPackage(ours)
                                 .should().resideInAnyPackage("..util..", "..utils..", "..helper..", "..helpers..", "..common..", "..misc.."), "Leftover"));
     }

@@ -50,7 +50,7 @@ class BordersTest {
         noClasses().should().dependOnClassesThat(resideInAPackage("io.lynse..").and(resideOutsideOfPackage("io.lynse.testkit.."))).check(testkit);
     }
 
-    /** The tests of a module lie in the product's own packages; only what is shipped is judged. */
+    /** Excludes tests, which share packages with the production code. */
     private static boolean isProduct(Location location) {
         return !location.contains("/test-classes/") && !location.contains("/io/lynse/testkit/");
     }

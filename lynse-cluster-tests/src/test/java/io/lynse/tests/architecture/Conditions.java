@@ -11,22 +11,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** Conditions that ArchUnit's own language lacks. */
+/** Custom ArchUnit conditions. */
 final class Conditions {
 
     private Conditions() {}
 
     static ArchCondition<JavaClass> seeOnlyModules(Layout layout, Set<String> allowed) {
-        return noDependency("see only " + allowed + " of our other modules", dependency -> {
+        return noDependency("depend only on " + allowed + " among our other modules", dependency -> {
             Optional<String> from = layout.module(dependency.getOriginClass());
             Optional<String> to = layout.module(dependency.getTargetClass());
             return to.isPresent() && !to.equals(from) && !allowed.contains(to.get()) && !layout.inProto(dependency.getTargetClass());
         });
     }
 
-    /** The wiring in {@code app} builds the objects of every feature, internals included. */
+    /** The {@code app} package is exempt, because it constructs the objects of every feature. */
     static ArchCondition<JavaClass> leaveInternalsAlone(Layout layout) {
-        return noDependency("not reach into another feature's inner packages", dependency -> {
+        return noDependency("not use another feature's internal packages", dependency -> {
             JavaClass from = dependency.getOriginClass();
             JavaClass to = dependency.getTargetClass();
             if (!layout.isInternal(to)) return false;
@@ -38,12 +38,12 @@ final class Conditions {
     }
 
     static ArchCondition<JavaClass> lieInNullMarkedPackage() {
-        return new ArchCondition<>("lie in a package that is @NullMarked") {
+        return new ArchCondition<>("be in a @NullMarked package") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
                 JavaPackage home = type.getPackage();
                 boolean marked = home.isAnnotatedWith(NullMarked.class);
-                events.add(new SimpleConditionEvent(type, marked, type.getName() + " lies in a package that is not @NullMarked"));
+                events.add(new SimpleConditionEvent(type, marked, type.getName() + " is in a package that is not @NullMarked"));
             }
         };
     }

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Maven itself may run on an older JDK: the toolchain must still have given both compiler and tests the right one. */
+/** Maven itself may run on an older JDK. Checks that the toolchain gives the compiler and the tests the right one. */
 class JdkVersionTest {
 
     @Test

@@ -7,22 +7,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Where a class lies: {@code root.module.feature.internal}. The root is {@code io.lynse} for the product and another
- * package for the bad examples, so that one and the same rule is tried on both.
- */
+/** Interprets a package name as {@code root.module.feature.internal}. The root is {@code io.lynse} for production code and another package for the sample violations, so the same rules can run on both. */
 record Layout(String root) {
 
-    /** The language both services speak, and the memory in which a request's bytes travel through all of them: packages of one module, open to all. */
+    /** The packages that every module may use: the types that both services share, and request memory. */
     static final Set<String> PROTO = Set.of("model", "error", "wire", "memory");
 
-    /**
-     * Inner packages that their feature shares (STYLE.md section 1): the kernels scan for whoever searches; graphs are built by the merges of a
-     * collection, walked by whoever searches, and their state is told to whoever asked for the index.
-     */
+    /** Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are built by a collection's merges, traversed by searches, and reported in the index status. */
     private static final Set<String> SHARED = Set.of("engine.index.kernels", "engine.index.hnsw");
 
-    /** DESIGN.md section 2: which modules of ours a module may see, besides itself and the proto packages. */
+    /** The modules that each module may depend on, in addition to itself and the {@link #PROTO} packages. */
     private static final Map<String, Set<String>> MAY_SEE = Map.ofEntries(
             Map.entry("model", Set.of()),
             Map.entry("error", Set.of()),
@@ -41,17 +35,17 @@ record Layout(String root) {
         return Objects.requireNonNull(MAY_SEE.get(module), module);
     }
 
-    /** {@code engine} for {@code root.engine.log.LogEntry}; empty for a class that is not ours. */
+    /** Returns {@code engine} for {@code root.engine.log.LogEntry}, or empty for a class outside the root. */
     Optional<String> module(JavaClass type) {
         return part(type, 0);
     }
 
-    /** {@code log} for {@code root.engine.log.LogEntry}; empty in a module's root package. */
+    /** Returns {@code log} for {@code root.engine.log.LogEntry}, or empty for a class in a module's root package. */
     Optional<String> feature(JavaClass type) {
         return part(type, 1);
     }
 
-    /** Whether a class belongs to its feature alone, as {@code root.shard.owner.raft.Transport} does. */
+    /** Returns whether a class is private to its feature, such as {@code root.shard.owner.raft.Transport}. */
     boolean isInternal(JavaClass type) {
         return part(type, 2).isPresent() && !inProto(type) && SHARED.stream().noneMatch(path -> type.getPackageName().equals(root + "." + path));
     }
@@ -60,7 +54,11 @@ record Layout(String root) {
         return module(type).filter(PROTO::contains).isPresent();
     }
 
-    /** @param path dots between packages, as in {@code engine.log} */
+    /**
+     * Returns the ArchUnit pattern for a package and its subpackages.
+     *
+     * @param path a package name relative to the root, such as {@code engine.log}
+     */
     String below(String path) {
         return root + "." + path + "..";
     }

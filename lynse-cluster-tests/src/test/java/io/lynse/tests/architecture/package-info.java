@@ -1,4 +1,4 @@
-/** The borders between modules and packages, as rules that hold for the product and provably bite on bad examples. */
+/** Dependency rules between modules and packages. Each rule is checked on the production code and on a sample violation. */
 @NullMarked
 package io.lynse.tests.architecture;
 

@@ -38,7 +38,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** The chart with each of its example values, by each supported Helm. No Kubernetes is needed. */
+/** Renders the chart with each example values file and each supported Helm version. Needs no Kubernetes cluster. */
 class ChartIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -88,9 +88,9 @@ class ChartIT {
         Manifests chart = render(values);
         for (JsonNode workload : chart.workloads()) {
             assertThat(Manifests.matches(workload.at("/spec/selector/matchLabels"), workload.at("/spec/template"))).as(Manifests.name(workload)).isTrue();
-            assertThat(chart.selected(workload.at("/spec/selector/matchLabels"))).as("pods of %s alone", Manifests.name(workload)).hasSize(1);
+            assertThat(chart.selected(workload.at("/spec/selector/matchLabels"))).as("only the pods of %s are selected", Manifests.name(workload)).hasSize(1);
             for (JsonNode place : workload.findValues("labelSelector")) {
-                assertThat(Manifests.matches(place.at("/matchLabels"), workload.at("/spec/template"))).as("where pods of %s keep away from", Manifests.name(workload)).isTrue();
+                assertThat(Manifests.matches(place.at("/matchLabels"), workload.at("/spec/template"))).as("anti-affinity selector of %s", Manifests.name(workload)).isTrue();
             }
         }
         Stream.of("PodDisruptionBudget", "NetworkPolicy").flatMap(chart::of).forEach(object ->
@@ -98,7 +98,7 @@ class ChartIT {
                         .as(Manifests.name(object)).isNotEmpty());
         for (JsonNode pod : chart.pods()) {
             assertThat(chart.of("PodDisruptionBudget").filter(budget -> Manifests.matches(budget.at("/spec/selector/matchLabels"), pod)).count())
-                    .as("budgets of a pod: one that has two is never evicted").isLessThan(2);
+                    .as("disruption budgets per pod: a pod with two can never be evicted").isLessThan(2);
         }
     }
 
@@ -144,13 +144,13 @@ class ChartIT {
             workload.at("/spec/volumeClaimTemplates").forEach(claim -> volumes.add(Manifests.name(claim)));
             Manifests.containers(workload.at("/spec/template")).forEach(container -> {
                 assertThat(volumes).containsAll(container.at("/volumeMounts").findValuesAsText("name"));
-                assertThat(container.at("/volumeMounts").findValuesAsText("mountPath")).as("all that can be written on a read-only root").contains("/data", "/tmp");
+                assertThat(container.at("/volumeMounts").findValuesAsText("mountPath")).as("writable mounts on the read-only root file system").contains("/data", "/tmp");
             });
         }
         chart.of("StatefulSet").forEach(set -> {
             JsonNode service = chart.named("Service", set.at("/spec/serviceName").asText()).at("/spec");
             assertThat(service.at("/clusterIP").asText()).isEqualTo("None");
-            assertThat(service.at("/publishNotReadyAddresses").asBoolean()).as("members find each other before they are ready").isTrue();
+            assertThat(service.at("/publishNotReadyAddresses").asBoolean()).as("members must resolve each other before they are ready").isTrue();
         });
     }
 
@@ -183,7 +183,7 @@ class ChartIT {
         }
     }
 
-    /** What may stand in {@code settings}: all that the services read, but for what the chart decides. */
+    /** {@code settings} must accept every variable that the services read, except those that the chart sets. */
     @Test
     void theSchemaLetsThroughTheSettingsThatAreThere() throws IOException {
         JsonNode schema = JSON.readTree(Files.readString(Helm.CHART.resolve("values.schema.json"))).at("/properties");
@@ -193,7 +193,7 @@ class ChartIT {
         assertThat(shard).containsAll(both).isSubsetOf(ProductSettings.ofShards());
         assertThat(coordinator).containsAll(both).isSubsetOf(ProductSettings.ofCoordinators());
         assertThat(Stream.concat(shard.stream(), coordinator.stream()))
-                .as("a flag that is new belongs into values.schema.json, or among those that the chart decides")
+                .as("add a new flag to values.schema.json or to SET_BY_CHART")
                 .containsAll(ProductSettings.ofFlags().stream().filter(name -> !DECIDED.contains(name)).toList());
     }
 
@@ -220,7 +220,7 @@ class ChartIT {
         chart.of("StatefulSet").forEach(set -> assertThat(port(set.at("/spec/template"), "grpc")).isEqualTo(GrpcPort.of(port(set.at("/spec/template"), "http"))));
     }
 
-    /** The cluster takes in what it is told of after an upgrade, and lets go of the other pods. */
+    /** The upgrade hook adds the listed pods to the cluster and removes all others. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("values")
     void anUpgradeTellsTheClusterOfEachPod(Path values) throws IOException {
@@ -270,7 +270,7 @@ class ChartIT {
                 .allSatisfy(options -> assertThat(options).contains("-Xmx3g"));
     }
 
-    /** Kubernetes refuses to change these fields of a StatefulSet; and a wider group is the same group. */
+    /** Scaling must not change the immutable fields of a StatefulSet, or the identity of existing members. */
     @Test
     void anUpgradeCanScale() throws IOException {
         Path defaults = Helm.CHART.resolve("ci/defaults.yaml");
@@ -309,7 +309,7 @@ class ChartIT {
         }
     }
 
-    /** The check itself: a field that is misspelt, a number for a text. */
+    /** Tests the validator itself, with a misspelled field and values of the wrong type. */
     @Test
     void theStrictCheckSeesMistakes() throws IOException {
         String service = "{apiVersion: v1, kind: Service, metadata: {name: x}, spec: {type: ClusterIP, %s}}";

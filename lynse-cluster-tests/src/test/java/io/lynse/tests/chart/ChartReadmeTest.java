@@ -22,7 +22,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
-/** The table in the chart's README is made of values.yaml and the comments in it: a mapping without a comment is a section, all else is a row. */
+/** Checks that the table in the chart's README matches values.yaml and its comments. A mapping without a comment is a section, and every other entry is a table row. */
 class ChartReadmeTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -52,7 +52,7 @@ class ChartReadmeTest {
             String comment = comment(entry.getKeyNode());
             if (comment != null) rows.add("| `%s` | `%s` | %s |\n".formatted(name, JSON.writeValueAsString(new Values().of(entry.getValueNode())), comment.replace("|", "\\|")));
             else if (entry.getValueNode() instanceof MappingNode section) addRows(name + ".", section, rows);
-            else throw new AssertionError("values.yaml says nothing of " + name);
+            else throw new AssertionError("values.yaml has no comment for " + name);
         }
     }
 
@@ -62,7 +62,7 @@ class ChartReadmeTest {
         return text.isEmpty() ? null : text;
     }
 
-    /** What a part of the file means. */
+    /** Converts a YAML node to its Java value. */
     private static final class Values extends SafeConstructor {
 
         Values() {

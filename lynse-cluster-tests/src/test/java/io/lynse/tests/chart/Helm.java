@@ -14,31 +14,31 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** A Helm program and the chart of this repository. */
+/** Runs a Helm executable on this repository's chart. */
 record Helm(Path program) {
 
-    /** What {@code .ci/tools} makes of the two releases that are supported. */
+    /** The names under which {@code .ci/tools} installs the two supported Helm versions. */
     private static final List<String> NAMES = List.of("helm3", "helm4");
 
     static final Path CHART = Repository.root().resolve("helm/lynse");
 
-    /** By their commands: many tests look at the same few, and the chart stays as it is while they run. */
+    /** Rendered output, cached by command. Many tests render the same values, and the chart does not change during a run. */
     private static final Map<List<String>, Result> TEMPLATES = new ConcurrentHashMap<>();
 
-    /** Whether it ended with 0, and all that it printed. */
+    /** Whether Helm exited with 0, and its output. */
     record Result(boolean ok, String text) {}
 
-    /** Those on the PATH. With CI=true none may be missing; else a machine with none skips the test. */
+    /** Returns the Helm executables on the PATH. With CI=true all are required. Otherwise the test is skipped if there is none. */
     static List<Helm> installed() {
         List<Path> folders = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of).toList();
         var found = new ArrayList<Helm>();
         for (String name : NAMES) folders.stream().map(folder -> folder.resolve(name)).filter(Files::isExecutable).findFirst().map(Helm::new).ifPresent(found::add);
-        if ("true".equals(System.getenv("CI")) && found.size() < NAMES.size()) throw new AssertionError(NAMES + " are needed and only " + found + " are on the PATH: .ci/tools");
-        assumeTrue(!found.isEmpty(), "neither helm3 nor helm4 is on the PATH: .ci/tools gets them");
+        if ("true".equals(System.getenv("CI")) && found.size() < NAMES.size()) throw new AssertionError(NAMES + " are required, but only " + found + " are on the PATH; run .ci/tools");
+        assumeTrue(!found.isEmpty(), "neither helm3 nor helm4 is on the PATH; run .ci/tools to install them");
         return found;
     }
 
-    /** Files with values to render, by name. */
+    /** Returns the example values files, sorted by name. */
     static List<Path> valuesFiles() {
         try (Stream<Path> files = Files.list(CHART.resolve("ci"))) {
             return files.sorted().toList();

@@ -37,17 +37,17 @@ record Manifests(List<JsonNode> all) {
         return manifest.at("/metadata/name").asText();
     }
 
-    /** StatefulSets and the Deployment. */
+    /** Returns the StatefulSets and the Deployment. */
     List<JsonNode> workloads() {
         return Stream.concat(of("StatefulSet"), of("Deployment")).toList();
     }
 
-    /** What pods look like: templates of workloads, and pods themselves. Each has {@code metadata} and {@code spec}. */
+    /** Returns the pod templates of the workloads and the standalone pods. Each has {@code metadata} and {@code spec}. */
     List<JsonNode> pods() {
         return Stream.concat(workloads().stream().map(workload -> workload.at("/spec/template")), of("Pod")).toList();
     }
 
-    /** The workloads' pods that a selector, as {@code matchLabels} has it, finds. An empty one would find all. */
+    /** Returns the pod templates that a {@code matchLabels} selector matches. An empty selector matches none here, because in Kubernetes it would match all. */
     List<JsonNode> selected(JsonNode matchLabels) {
         return workloads().stream().map(workload -> workload.at("/spec/template")).filter(pod -> matches(matchLabels, pod)).toList();
     }

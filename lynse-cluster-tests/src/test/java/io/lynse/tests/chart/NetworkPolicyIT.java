@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The chart's NetworkPolicies held against the table of docs/operations/ports.md, by the rules that Kubernetes documents: no network is needed. */
+/** Checks the chart's NetworkPolicies against the table in docs/operations/ports.md. It evaluates the policies by the rules that Kubernetes documents, so it needs no network. */
 class NetworkPolicyIT {
 
-    /** One end of a flow: a pod, or machines outside, which have no namespace but a range of addresses. */
+    /** One endpoint of a connection: a pod, or external machines, which have an address range and no namespace. */
     private record End(@Nullable String namespace, JsonNode pod, @Nullable String addresses) {
 
         static End pod(JsonNode pod) {
@@ -30,7 +30,7 @@ class NetworkPolicyIT {
         }
     }
 
-    /** The values for production name their clients, so all others are to be kept away. */
+    /** The production values list their clients, so all other sources must be blocked. */
     @ParameterizedTest(name = "{0} -> {1}:{2} {3}")
     @CsvSource(delimiter = '|', textBlock = """
             client             | coordinator | 7637  | passes

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/** Environment variables that the services read, as their classes say. */
+/** The environment variables that the services read, derived from their option and settings classes. */
 final class ProductSettings {
 
     private ProductSettings() {}
@@ -28,7 +28,7 @@ final class ProductSettings {
         return names(Stream.of(flags(ServeOptions.class), flags(CoordinatorOptions.class), properties(HttpApiSettings.class), properties(HealthSettings.class)));
     }
 
-    /** Those of flags alone: what {@code lynse serve --help} shows. */
+    /** Returns only the variables of command-line flags, as listed by {@code lynse serve --help}. */
     static Set<String> ofFlags() {
         return names(Stream.of(flags(ServeOptions.class), flags(CoordinatorOptions.class)));
     }
@@ -43,7 +43,7 @@ final class ProductSettings {
         return Arrays.stream(options.getDeclaredFields()).map(field -> field.getAnnotation(Env.class)).filter(Objects::nonNull).flatMap(env -> Arrays.stream(env.value()));
     }
 
-    /** As Spring reads them: the name in capitals, each word apart. */
+    /** Converts property names as Spring does: upper case, with words separated by underscores. */
     private static Stream<String> properties(Class<? extends Record> settings) {
         String prefix = settings.getAnnotation(ConfigurationProperties.class).value();
         return Arrays.stream(settings.getRecordComponents())

@@ -101,7 +101,7 @@ class ReleaseLabelIT {
                         .isNotEmpty().allMatch(selector -> selector.contains("release=\"$release\"")));
     }
 
-    /** Writes the tests of all alerts with each fault in the releases {@code broken}. Only {@code alerting} fire. */
+    /** Writes the tests for all alerts, with each fault present in the {@code broken} releases. Alerts are expected only for the {@code alerting} releases. */
     private Path allAlertTests(JsonNode rules, List<String> broken, List<String> alerting) throws IOException {
         Files.writeString(folder.resolve("rules.json"), rules.toString());
         var tests = (ObjectNode) readYaml(RULE_TESTS.resolve("alerts-test.yaml"));

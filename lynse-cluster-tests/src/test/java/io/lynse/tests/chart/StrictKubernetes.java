@@ -24,10 +24,7 @@ import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import java.util.Map;
 
-/**
- * Reads a manifest as the type that Kubernetes has for it. Kubernetes itself drops a field that it does not know, and with it what the
- * chart meant; here it is an error, as is a number where a text belongs.
- */
+/** Validates a manifest against its Kubernetes type. Kubernetes silently drops unknown fields. Here an unknown field is an error, and so is a number in place of a string. */
 final class StrictKubernetes {
 
     private static final Map<String, Class<?>> TYPES = Map.ofEntries(
@@ -49,7 +46,11 @@ final class StrictKubernetes {
 
     private StrictKubernetes() {}
 
-    /** @throws IllegalArgumentException naming the place that is wrong */
+    /**
+     * Validates one manifest.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message names the field
+     */
     static void check(JsonNode manifest) {
         String kind = manifest.path("apiVersion").asText() + " " + manifest.path("kind").asText();
         Class<?> type = TYPES.get(kind);
@@ -67,7 +68,7 @@ final class StrictKubernetes {
         return mapper;
     }
 
-    /** The types keep what they do not know in a map of their own; without it they refuse it. */
+    /** The Kubernetes types collect unknown fields through an any-setter. Disabling it makes unknown fields fail. */
     private static final class KnownFieldsOnly extends JacksonAnnotationIntrospector {
 
         private static final long serialVersionUID = 1;

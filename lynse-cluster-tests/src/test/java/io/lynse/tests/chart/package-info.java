@@ -1,4 +1,4 @@
-/** The Helm chart: what it renders is what Kubernetes knows and what the services understand. */
+/** Tests that the Helm chart renders valid Kubernetes objects and settings that the services accept. */
 @NullMarked
 package io.lynse.tests.chart;
 

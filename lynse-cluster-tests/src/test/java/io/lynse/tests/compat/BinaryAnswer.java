@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Binary answers (wire contract 5.2, 5.3, 5.5) as JSON, so that one comparison serves both. */
+/** Decodes binary responses to JSON, so that one comparison works for both formats. */
 final class BinaryAnswer {
 
     private final ByteBuffer in;
@@ -21,9 +21,11 @@ final class BinaryAnswer {
     }
 
     /**
-     * @param path what was asked, with or without its query
-     * @return empty if the answers of this path are plain bytes
-     * @throws IllegalArgumentException if the bytes are no such answer
+     * Decodes a binary response.
+     *
+     * @param path the request path, with or without its query
+     * @return empty if responses for this path are opaque bytes
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     static Optional<JsonNode> decode(String path, byte[] bytes) {
         var answer = new BinaryAnswer(bytes);
@@ -37,7 +39,7 @@ final class BinaryAnswer {
             if (decoded != null && answer.in.hasRemaining()) throw new IllegalArgumentException(answer.in.remaining() + " bytes left over");
             return Optional.ofNullable(decoded);
         } catch (BufferUnderflowException | JacksonException broken) {
-            throw new IllegalArgumentException("not a binary answer: " + broken, broken);
+            throw new IllegalArgumentException("malformed binary response: " + broken, broken);
         }
     }
 

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One recorded request with what the original answered.
+ * One recorded request, with LynseDB's response.
  *
- * @param number         its place in the recording, from 1
- * @param scenario       scenarios do not depend on each other; each makes and drops its own database
- * @param body           null: none. {@code {{TMP}}} in it and in the path stands for an empty folder on the server's disk
- * @param volatilePaths  JSON pointers whose values may differ; the empty pointer is the whole body
- * @param unordered      JSON pointers of arrays whose order has no meaning
- * @param errorContains  parts of the error text that clients look at
- * @param originalBug    why the answer must not be copied; null: it must be
- * @param oursStatus     with a bug: the statuses that are fine besides the recorded one
- * @param answerJson     the recorded body, unless it was binary or all of it varies
+ * @param number position in the recording, starting at 1
+ * @param scenario the scenario's name; scenarios are independent, and each creates and drops its own database
+ * @param body the request body, or null. In the body and the path, {@code {{TMP}}} stands for an empty directory on the server
+ * @param volatilePaths JSON pointers whose values may differ; the empty pointer is the whole body
+ * @param unordered JSON pointers of arrays whose order does not matter
+ * @param errorContains fragments of the error message that clients depend on
+ * @param originalBug why LynseDB's response is wrong and must not be copied, or null
+ * @param oursStatus if LynseDB's response is wrong, the statuses that are accepted in addition to the recorded one
+ * @param answerJson the recorded body, or null if it was binary or is entirely volatile
  */
 record Exchange(
         int number,
@@ -68,7 +68,7 @@ record Exchange(
         return api.send(method, path.replace(FOLDER, folder), headers, sent);
     }
 
-    /** The recorded texts hold a placeholder where the server's folder stood. */
+    /** Substitutes text in a body. Recordings contain a placeholder for the server's directory. */
     static byte[] replaced(byte[] bytes, String from, String to) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         return text.contains(from) ? text.replace(from, to).getBytes(StandardCharsets.ISO_8859_1) : bytes;

@@ -9,18 +9,17 @@ import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Compares JSON as a client would: keys beyond the recorded ones are fine, whole numbers are exact, other numbers agree to
- * 1e-4 relative.
+ * Compares JSON as a client would. Extra keys are allowed, integers must be equal, and other numbers must agree within a relative tolerance of 1e-4.
  *
  * @param volatilePaths JSON pointers whose values may differ
- * @param unordered     JSON pointers of arrays compared as sets
+ * @param unordered JSON pointers of arrays that are compared as sets
  */
 record JsonComparison(Set<String> volatilePaths, Set<String> unordered) {
 
     private static final JsonMapper SORTED = JsonMapper.builder().enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED).build();
     private static final int SHOWN_CHARS_MAX = 100;
 
-    /** @return one line per difference, each led by its JSON pointer */
+    /** Returns one line per difference, starting with its JSON pointer. */
     List<String> differences(JsonNode want, JsonNode got) {
         var found = new ArrayList<String>();
         compare(want, got, "", found);

@@ -10,16 +10,12 @@ import java.util.TreeSet;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Says how an answer differs from the recorded one. The rules are those of the script that came with the recordings: of an
- * error only status, {@code code} and the texts that clients look at count; where the original is marked as wrong only the
- * status counts.
- */
+/** Compares a response with the recorded one, by the rules of the script that came with the recordings. For an error, only the status, the {@code code} and the fragments that clients depend on are compared. If LynseDB's response is marked as wrong, only the status is compared. */
 final class Judge {
 
     private Judge() {}
 
-    /** @return the differences; none: the answer matches */
+    /** Returns the differences, or an empty list if the response matches. */
     static List<String> differences(Exchange exchange, ApiResponse answer, String folder) {
         if (exchange.originalBug() != null) return statusAmong(exchange, answer);
         if (answer.status() != exchange.status()) return List.of("status: want " + exchange.status() + " got " + shown(answer));
@@ -60,11 +56,11 @@ final class Judge {
     private static List<String> bytes(Exchange exchange, byte[] body) {
         try {
             Optional<JsonNode> wanted = BinaryAnswer.decode(exchange.path(), exchange.answerBytes());
-            if (wanted.isEmpty()) return Arrays.equals(exchange.answerBytes(), body) ? List.of() : List.of("body: other bytes");
+            if (wanted.isEmpty()) return Arrays.equals(exchange.answerBytes(), body) ? List.of() : List.of("body: bytes differ");
             JsonNode got = BinaryAnswer.decode(exchange.path(), body).orElseThrow();
             return new JsonComparison(exchange.volatilePaths(), exchange.unordered()).differences(wanted.get(), got);
         } catch (IllegalArgumentException broken) {
-            return List.of("bad binary answer: " + broken.getMessage());
+            return List.of("malformed binary response: " + broken.getMessage());
         }
     }
 

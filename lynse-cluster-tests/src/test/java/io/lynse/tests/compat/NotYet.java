@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The exchanges of a recording that need something which is not built. A line is {@code NUMBER FEATURE}: the exchange is
- * answered 400 {@code not supported yet: FEATURE}; or {@code NUMBER after OTHER}: it is answered differently only because
- * exchange OTHER, itself on the list, did not take effect. {@code #} begins a comment.
+ * The exchanges of a recording that need an unimplemented feature. The file has two kinds of line, and {@code #} starts a comment:
+ * <ul>
+ * <li>{@code NUMBER FEATURE}: the response is a 400 with {@code not supported yet: FEATURE}.
+ * <li>{@code NUMBER after OTHER}: the response differs only because exchange OTHER, which is also listed, had no effect.
+ * </ul>
  */
 record NotYet(Map<Integer, Reason> reasons) {
 
@@ -30,7 +32,7 @@ record NotYet(Map<Integer, Reason> reasons) {
             String[] parts = text.split("\\s+", 2);
             int number = Integer.parseInt(parts[0]);
             Reason reason = parts[1].startsWith("after ") ? new Reason.After(Integer.parseInt(parts[1].substring(6).strip())) : new Reason.Feature(parts[1]);
-            if (reasons.put(number, reason) != null) throw new IllegalArgumentException("twice on the list: " + number);
+            if (reasons.put(number, reason) != null) throw new IllegalArgumentException("duplicate exchange number: " + number);
         }
         reasons.forEach((number, reason) -> {
             if (reason instanceof Reason.After(int other) && !(other < number && reasons.containsKey(other)))

@@ -36,21 +36,21 @@ class NotYetTest {
     void anUnlistedExchangeMustMatch() {
         assertThat(Replay.problem(FINE, NONE, null)).isNull();
         assertThat(Replay.problem(FINE, SOME, null)).isNotNull();
-        assertThat(Replay.problem(NO_FILTERS, NONE, null)).as("a refusal is no match").isNotNull();
+        assertThat(Replay.problem(NO_FILTERS, NONE, null)).as("a rejection does not count as a match").isNotNull();
     }
 
     @Test
     void aListedExchangeMustBeRefusedByName() {
         assertThat(Replay.problem(NO_FILTERS, SOME, new Feature("where filters"))).isNull();
         assertThat(Replay.problem(NO_FILTERS, SOME, new Feature("text search"))).isNotNull();
-        assertThat(Replay.problem(FINE, NONE, new Feature("where filters"))).contains("leave the list");
+        assertThat(Replay.problem(FINE, NONE, new Feature("where filters"))).contains("remove it from the list");
         assertThat(Replay.problem(answer(500, "{}"), SOME, new Feature("where filters"))).isNotNull();
     }
 
     @Test
     void aConsequenceMustDifferAndBeAnswered() {
         assertThat(Replay.problem(FINE, SOME, new After(3))).isNull();
-        assertThat(Replay.problem(FINE, NONE, new After(3))).contains("leave the list");
+        assertThat(Replay.problem(FINE, NONE, new After(3))).contains("remove it from the list");
         assertThat(Replay.problem(NO_FILTERS, SOME, new After(3))).isNotNull();
     }
 

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Where we answer otherwise on purpose, and the recording does not expect it. A line is {@code NUMBER POINTER REASON}: exchange
- * NUMBER differs at that JSON pointer, and nowhere else. {@code #} begins a comment.
- */
+/** The responses that deliberately differ from the recording. Each line is {@code NUMBER POINTER REASON}, and means that exchange NUMBER differs at that JSON pointer only. {@code #} starts a comment. */
 record OwnChoices(Map<Integer, Set<String>> pointers) {
 
     static OwnChoices read(String recording) throws IOException {
@@ -22,16 +19,16 @@ record OwnChoices(Map<Integer, Set<String>> pointers) {
         for (String line : lines) {
             if (line.isBlank() || line.startsWith("#")) continue;
             String[] parts = line.strip().split("\\s+", 3);
-            if (parts.length < 3) throw new IllegalArgumentException("a choice needs a number, a pointer and a reason: " + line);
+            if (parts.length < 3) throw new IllegalArgumentException("an intended difference needs a number, a pointer and a reason: " + line);
             pointers.computeIfAbsent(Integer.parseInt(parts[0]), _ -> new HashSet<>()).add(parts[1]);
         }
         return new OwnChoices(Map.copyOf(pointers));
     }
 
-    /** @return the differences that are no choice of ours; a choice that is not made is one too */
+    /** Returns the differences that are not listed. If a listed exchange has no differences, that is reported too. */
     List<String> unexplained(int number, List<String> differences) {
         Set<String> chosen = pointers.getOrDefault(number, Set.of());
-        if (!chosen.isEmpty() && differences.isEmpty()) return List.of("must leave the list of our own choices: it matches now");
+        if (!chosen.isEmpty() && differences.isEmpty()) return List.of("the response matches; remove it from the list of intended differences");
         return differences.stream().filter(difference -> chosen.stream().noneMatch(pointer -> isAt(pointer, difference))).toList();
     }
 

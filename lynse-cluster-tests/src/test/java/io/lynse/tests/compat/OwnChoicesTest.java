@@ -25,7 +25,7 @@ class OwnChoicesTest {
 
     @Test
     void aChoiceThatIsNotMadeLeavesTheList() {
-        assertThat(CHOICES.unexplained(7, List.of())).singleElement().asString().contains("must leave the list");
+        assertThat(CHOICES.unexplained(7, List.of())).singleElement().asString().contains("remove it from the list");
     }
 
     @Test

@@ -16,15 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Every recorded exchange matches, on one node and through a coordinator with two groups, or stands on the list of what is
- * missing, which only ever shrinks.
- */
+/** Replays the recordings against one node and against a coordinator with two groups. Every exchange must match or be on the list of unsupported exchanges, which may only shrink. */
 @Tag("smoke")
 @ExtendWith(StandingServers.class)
 class RecordedExchangesE2E {
 
-    /** The key in the requests of the recording "single-auth". */
+    /** The API key in the requests of the "single-auth" recording. */
     private static final String API_KEY = "sesame";
 
     @TempDir
@@ -49,15 +46,17 @@ class RecordedExchangesE2E {
         assertMatches(cluster.api(), "cluster", "cluster", folder);
     }
 
-    /** A client cannot tell a cluster from a node, but for what the contract says. */
+    /** A cluster responds like a single node, except for the documented differences. */
     @Test
     void whatOneNodeAnsweredThroughTheCoordinator(StandingCluster cluster) throws IOException {
         assertMatches(cluster.api(), "single", "single-through-coordinator", folder);
     }
 
     /**
-     * @param choices names the list of our own choices
-     * @param folder  an empty folder that the server can write to
+     * Replays one recording and fails on any unexpected difference.
+     *
+     * @param choices the name of the list of intended differences
+     * @param folder an empty directory that the server can write to
      */
     private static void assertMatches(Api api, String recordingName, String choices, Path folder) throws IOException {
         Recording recording = new Recording(choices, Recording.read(recordingName).exchanges());

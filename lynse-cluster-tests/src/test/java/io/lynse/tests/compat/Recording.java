@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
-/** Exchanges in the order they were sent. */
+/** Recorded exchanges, in the order in which they were sent. */
 record Recording(String name, List<Exchange> exchanges) {
 
     static Recording read(String name) throws IOException {

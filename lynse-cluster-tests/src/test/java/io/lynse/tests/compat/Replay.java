@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a recording to a server, one exchange after the other, and tells what differs from what was expected. */
+/** Sends the exchanges of a recording to a server in order, and reports unexpected responses. */
 final class Replay {
 
     static final String NOT_YET = "not supported yet: ";
@@ -17,7 +17,11 @@ final class Replay {
     private final OwnChoices ours;
     private final String folder;
 
-    /** @param folder an empty folder that the server can write to */
+    /**
+     * Creates a replay.
+     *
+     * @param folder an empty directory that the server can write to
+     */
     Replay(Api api, NotYet notYet, OwnChoices ours, String folder) {
         this.api = api;
         this.notYet = notYet;
@@ -25,7 +29,11 @@ final class Replay {
         this.folder = folder;
     }
 
-    /** @param problems one line per exchange that is neither as recorded nor as the list of what is missing says */
+    /**
+     * The result of a replay.
+     *
+     * @param problems one line per exchange that matches neither the recording nor the list of unsupported exchanges
+     */
     record Report(String recording, int passed, int notYet, List<String> problems) {
         String summary() {
             return "%s: %d passed, %d not yet, %d failed".formatted(recording, passed, notYet, problems.size());
@@ -53,24 +61,21 @@ final class Replay {
             List<String> differences = Judge.differences(exchange, answer, folder);
             return problem(answer, ours.unexplained(exchange.number(), differences), reason);
         } catch (IOException noAnswer) {
-            return "no answer: " + noAnswer;
+            return "no response: " + noAnswer;
         }
     }
 
-    /**
-     * A refusal as "not supported yet" never counts as a match, even where the original refuses too: it must stand on the
-     * list, so that the list tells all that is missing.
-     */
+    /** Returns the problem with a response, or null. A "not supported yet" rejection never counts as a match, even if LynseDB also rejects the request. It must be listed, so that the list shows every missing feature. */
     static @Nullable String problem(ApiResponse answer, List<String> differences, NotYet.@Nullable Reason reason) {
         boolean refused = answer.status() == 400 && answer.error().contains(NOT_YET);
         return switch (reason) {
-            case null -> refused ? "not on the list of what is missing, but " + answer : differences.isEmpty() ? null : String.join("; ", differences);
+            case null -> refused ? "not on the list of unsupported exchanges, but got " + answer : differences.isEmpty() ? null : String.join("; ", differences);
             case NotYet.Reason.Feature(String name) -> refused && answer.error().contains(NOT_YET + name)
                     ? null
-                    : "must be a 400 '" + NOT_YET + name + "' or leave the list: " + (differences.isEmpty() ? "it matches now" : answer);
+                    : "expected a 400 '" + NOT_YET + name + "', or else remove it from the list: " + (differences.isEmpty() ? "the response matches" : answer);
             case NotYet.Reason.After(int number) -> !differences.isEmpty() && !refused
                     ? null
-                    : refused ? "is refused itself, not only different after " + number + ": " + answer : "must leave the list: it matches now";
+                    : refused ? "expected only a difference caused by exchange " + number + ", but it was rejected: " + answer : "the response matches; remove it from the list";
         };
     }
 }

@@ -1,4 +1,4 @@
-/** Replays what LynseDB answered and compares: the wire contract, held against its source. */
+/** Checks API compatibility by replaying requests recorded against LynseDB and comparing the responses. */
 @NullMarked
 package io.lynse.tests.compat;
 

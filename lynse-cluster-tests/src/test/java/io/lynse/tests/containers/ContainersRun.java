@@ -20,11 +20,11 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.Transferable;
 
-/** The images as the tests of an application start them. docker/check.sh builds them. */
+/** Starts the images with Testcontainers, as an application's tests would. docker/check.sh builds the images. */
 class ContainersRun {
 
     private static final int PORT = 7637;
-    /** On a machine that does much else. */
+    /** Generous, because the machine may be heavily loaded. */
     private static final Duration START_MAX = Duration.ofMinutes(5);
 
     @Test

@@ -1,4 +1,4 @@
-/** Whether the images work where only Testcontainers knows of them; the whole Compose cluster is checked by docker/check.sh. */
+/** Tests of the container images and the Compose file. docker/check.sh tests the full Compose cluster. */
 @NullMarked
 package io.lynse.tests.containers;
 

@@ -7,34 +7,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * How soon a replica is level that was killed and missed many rows, while clients go on writing: from the log, and, where the log was not kept for so
- * long, from its primary's files. Time counts from the start of its process.
- */
+/** Measures how long a killed replica that missed many rows takes to catch up while clients keep writing. It covers both catching up from the log and, if the log was trimmed, a rebuild from a snapshot. Time is measured from the start of the replica's process. */
 final class CatchUpCost implements Part {
 
     private static final int STEPS = 4;
     private static final int STEP_ROWS = Math.ceilDiv(Integer.getInteger("lynse.missed", 100_000), STEPS * RowLoader.BATCH) * RowLoader.BATCH;
     private static final int WRITES_PER_SECOND = 200;
-    /** A cluster that loses a replica has served for a while: only the one that comes back is to be cold. It misses what is written then, too. */
+    /** In production the cluster is warm when it loses a replica, so only the returning replica should be cold. The replica also misses the warm-up writes. */
     private static final int WARM_UP_SECONDS = Integer.getInteger("lynse.warm-up-seconds", 60);
     private static final double BAR_SECONDS = 30;
     private static final String BY_FILES = "copy replaced by fetched files";
 
-    /** A return. @param ratio of the writes that were to be made meanwhile, and were */
+    /**
+     * The result of one recovery.
+     *
+     * @param ratio the fraction of the scheduled writes that completed during the recovery
+     */
     private record Return(double seconds, double ratio, boolean byFiles) {}
 
     @Override
     public List<Measurement> measure(Path folder) throws IOException, InterruptedException {
         Return log = comeBack(folder.resolve("log"), Map.of());
-        // Four gigabytes are kept by default. What is measured is the way, not how long it takes to write so much.
+        // The default retention is 4 GB. Lower it to force a rebuild without having to write that much.
         Return files = comeBack(folder.resolve("files"), Map.of("LYNSE_LOG_FOLLOWER_BYTES", "16MB"));
         return List.of(
-                Measurement.atMost(BAR_SECONDS, "%,d rows missed, %d writes per second: level again after".formatted(STEPS * STEP_ROWS, WRITES_PER_SECOND), log.seconds, "s"),
-                Measurement.atMost(0, "copies by files for that", log.byFiles ? 1 : 0, ""),
-                Measurement.atLeast(90, "of those writes were made in time", 100 * log.ratio, "%"),
-                Measurement.told("the same where the log was not kept: level again after", files.seconds, "s"),
-                Measurement.atLeast(1, "copies by files for that", files.byFiles ? 1 : 0, ""));
+                Measurement.atMost(BAR_SECONDS, "%,d rows missed, %d writes per second: time to catch up".formatted(STEPS * STEP_ROWS, WRITES_PER_SECOND), log.seconds, "s"),
+                Measurement.atMost(0, "rebuilds from a snapshot", log.byFiles ? 1 : 0, ""),
+                Measurement.atLeast(90, "scheduled writes completed on time", 100 * log.ratio, "%"),
+                Measurement.told("with the log trimmed: time to catch up", files.seconds, "s"),
+                Measurement.atLeast(1, "rebuilds from a snapshot", files.byFiles ? 1 : 0, ""));
     }
 
     private static Return comeBack(Path folder, Map<String, String> settings) throws IOException, InterruptedException {
@@ -45,7 +46,7 @@ final class CatchUpCost implements Part {
             replica.kill();
             for (int step = 0; step < STEPS; step++) {
                 rows.fill(RowLoader.BATCH + step * STEP_ROWS, STEP_ROWS);
-                rows.post("/checkpoint", Map.of()).orFail("checkpoint"); // the log is cut behind one
+                rows.post("/checkpoint", Map.of()).orFail("checkpoint"); // allows the log to be trimmed
             }
             try (var writes = new SteadyWrites(rows, WRITES_PER_SECOND)) {
                 writes.awaitSteady();

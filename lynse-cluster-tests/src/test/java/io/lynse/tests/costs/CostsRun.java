@@ -11,11 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * What replication costs, how fast it heals and what it bears, against the promised bars. {@code -Dlynse.parts=ingest,catch-up,pressure} chooses;
- * {@code -Dlynse.rounds=9}, {@code -Dlynse.missed=100000} rows and {@code -Dlynse.minutes=10} bound them in turn. The bars mean something on a machine that
- * does nothing else; ratios bear a little more.
- */
+/** Measures the cost of replication, the recovery time and the stability under load, and compares them with their targets. {@code -Dlynse.parts=ingest,catch-up,pressure} selects the benchmarks. {@code -Dlynse.rounds=9}, {@code -Dlynse.missed=100000} (rows) and {@code -Dlynse.minutes=10} set their sizes, respectively. The targets assume an otherwise idle machine; ratios are somewhat less sensitive to other load. */
 class CostsRun {
 
     private static final Map<String, Part> PARTS = new LinkedHashMap<>();
@@ -36,7 +32,7 @@ class CostsRun {
             if (!chosen.contains(part.getKey())) continue;
             long begun = System.nanoTime();
             List<Measurement> measured = measured(part.getValue(), folder.resolve(part.getKey()));
-            System.out.printf("%n| %s, %.0f s | measured | promised |%n|---|---|---|%n", part.getKey(), (System.nanoTime() - begun) / 1e9);
+            System.out.printf("%n| %s, %.0f s | measured | target |%n|---|---|---|%n", part.getKey(), (System.nanoTime() - begun) / 1e9);
             measured.forEach(System.out::println);
             figures.addAll(measured);
         }
@@ -45,13 +41,13 @@ class CostsRun {
         assertThat(failed).isEmpty();
     }
 
-    /** One that breaks off has failed, and the others are still worth their time. */
+    /** Records an aborted benchmark as failed, so that the remaining ones still run. */
     private static List<Measurement> measured(Part part, Path folder) throws InterruptedException {
         try {
             return part.measure(folder);
         } catch (IOException | RuntimeException | AssertionError broken) {
             broken.printStackTrace(System.out);
-            return List.of(Measurement.atMost(0, "broken off: " + broken.getMessage(), 1, ""));
+            return List.of(Measurement.atMost(0, "aborted: " + broken.getMessage(), 1, ""));
         }
     }
 }

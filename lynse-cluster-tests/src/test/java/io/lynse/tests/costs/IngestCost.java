@@ -13,20 +13,20 @@ import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What a replica adds to the cost of writes. A group with one and a group without take turns on the same machine, so that other work there meets both;
- * each round fills a fresh collection. Processor time is that of the shard nodes until they have folded and merged what they took; that of the
- * coordinators, which is the same for both, would make the ratio look better, and is only told beside it.
+ * Measures what a replica adds to the cost of writes. A group with a replica and a group without one alternate on the same machine, so that background load affects both. Each round fills a new collection.
+ *
+ * <p>CPU time is that of the shard nodes, including their flushes and merges. The coordinator's CPU time is the same in both setups and would flatter the ratio, so it is reported separately.
  */
 final class IngestCost implements Part {
 
     private static final int ROUNDS = Integer.getInteger("lynse.rounds", 9);
-    private static final int WARM_UP_ROUNDS = Integer.getInteger("lynse.warm-up-rounds", 25); // the compiler takes that long, and twice as much for two nodes as for one
+    private static final int WARM_UP_ROUNDS = Integer.getInteger("lynse.warm-up-rounds", 25); // JIT compilation takes this long, and twice as long for two nodes as for one
     private static final int ROWS = 50_000;
     private static final int SINGLE_WRITES = 2_000;
-    private static final double AT_REST = 0.15; // of a core, by all nodes of a cluster together
+    private static final double AT_REST = 0.15; // fraction of a core, for all nodes of a cluster together
     private static final int LOOKS_MAX = 120;
 
-    /** One round of one setup. Processor time in microseconds per row. */
+    /** One round of one setup. CPU time is in microseconds per row. */
     private record Round(double rowsPerSecond, double primaryCpu, double replicaCpu, double coordinatorCpu) {
 
         double shardsCpu() {
@@ -57,13 +57,13 @@ final class IngestCost implements Part {
             return List.of(
                     Measurement.told("rows per second, primary alone", rate, ""),
                     Measurement.told("rows per second, primary and replica", median(replicated, Round::rowsPerSecond), ""),
-                    Measurement.atLeast(45, "their ratio", 100 * median(replicated, Round::rowsPerSecond) / rate, "%"),
+                    Measurement.atLeast(45, "throughput ratio", 100 * median(replicated, Round::rowsPerSecond) / rate, "%"),
                     Measurement.told("CPU per row, primary alone", cpu, "us"),
                     Measurement.told("CPU per row, primary and replica", median(replicated, Round::shardsCpu), "us"),
-                    Measurement.atMost(2.0, "their ratio", median(replicated, Round::shardsCpu) / cpu, ""),
-                    Measurement.told("CPU per row, that primary", median(replicated, Round::primaryCpu), "us"),
-                    Measurement.told("CPU per row, its replica", median(replicated, Round::replicaCpu), "us"),
-                    Measurement.told("the ratio with the coordinators counted", median(replicated, Round::clusterCpu) / median(alone, Round::clusterCpu), ""),
+                    Measurement.atMost(2.0, "CPU ratio", median(replicated, Round::shardsCpu) / cpu, ""),
+                    Measurement.told("CPU per row, primary of the replicated group", median(replicated, Round::primaryCpu), "us"),
+                    Measurement.told("CPU per row, replica", median(replicated, Round::replicaCpu), "us"),
+                    Measurement.told("CPU ratio including the coordinators", median(replicated, Round::clusterCpu) / median(alone, Round::clusterCpu), ""),
                     Measurement.atMost(10, "one row acknowledged by both, idle, p50", millis[millis.length / 2], "ms"),
                     Measurement.atMost(40, "one row acknowledged by both, idle, p99", millis[millis.length * 99 / 100], "ms"));
         }
@@ -84,13 +84,13 @@ final class IngestCost implements Part {
         return new Round(ROWS / seconds, primary.getAsDouble(), replica.getAsDouble(), coordinator.getAsDouble());
     }
 
-    /** @return tells what those nodes have taken since, in microseconds per row of a round */
+    /** Returns a supplier of the CPU time that the nodes have used since this call, in microseconds per row of a round. */
     private static DoubleSupplier cpuFromNow(List<Node> nodes) {
         double before = ServerCluster.cpu(nodes);
         return () -> (ServerCluster.cpu(nodes) - before) * 1e6 / ROWS;
     }
 
-    /** Until nothing is left to do behind the scenes, or for half a minute. */
+    /** Waits up to 30 seconds for background work to finish. */
     private static void awaitRest(List<Node> nodes) throws InterruptedException {
         double last = ServerCluster.cpu(nodes);
         for (int look = 0; look < LOOKS_MAX; look++) {
@@ -101,7 +101,7 @@ final class IngestCost implements Part {
         }
     }
 
-    /** One after the other over one connection. @return milliseconds, ascending */
+    /** Sends single-row writes sequentially over one connection. Returns their latencies in milliseconds, sorted. */
     private static double[] singleWrites(ServerCluster cluster) throws IOException {
         RowLoader rows = RowLoader.fresh(cluster, "single");
         var random = new Random(11);

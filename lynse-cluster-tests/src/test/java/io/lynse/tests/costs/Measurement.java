@@ -3,19 +3,19 @@ package io.lynse.tests.costs;
 import java.util.Locale;
 
 /**
- * Something that was measured, and what was promised of it.
+ * A measured value and its target.
  *
- * @param unit behind the number; may be empty
+ * @param unit printed after the number; may be empty
  */
 record Measurement(String what, double value, String unit, Bar bar) {
 
-    /** What the value is held against. */
+    /** The limit that the value must meet. */
     sealed interface Bar {
         record AtLeast(double least) implements Bar {}
 
         record AtMost(double most) implements Bar {}
 
-        /** Nothing was promised: it explains the others. */
+        /** No target. The value only gives context for other measurements. */
         record None() implements Bar {}
     }
 
@@ -35,7 +35,7 @@ record Measurement(String what, double value, String unit, Bar bar) {
         return !(bar instanceof Bar.None);
     }
 
-    /** What is no number passes nothing. */
+    /** Returns whether the value meets its target. NaN meets no limit. */
     boolean passes() {
         return switch (bar) {
             case Bar.AtLeast(double least) -> value >= least;
@@ -44,7 +44,7 @@ record Measurement(String what, double value, String unit, Bar bar) {
         };
     }
 
-    /** As a line of the table in the documents. */
+    /** Formats the measurement as a Markdown table row. */
     @Override
     public String toString() {
         String promised = switch (bar) {

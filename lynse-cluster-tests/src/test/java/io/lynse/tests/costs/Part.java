@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What is measured on clusters of its own, one after the other. */
+/** A benchmark that starts its own clusters. Benchmarks run one at a time. */
 @FunctionalInterface
 interface Part {
 
-    /** @param folder where its clusters may lie, each in one below */
+    /**
+     * Runs the benchmark.
+     *
+     * @param folder the parent directory for the directories of its clusters
+     */
     List<Measurement> measure(Path folder) throws IOException, InterruptedException;
 }

@@ -16,24 +16,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
-/**
- * Nobody is promoted because a primary is busy. Three groups with replicas share the machine, and clients ask for as much as they can: bulk writes over
- * the same rows again and again, large JSON writes and large answers, which fill the heap with garbage. Requests may be refused as too many; that is counted.
- */
+/** Checks that a busy primary does not trigger a failover. Three replicated groups share the machine, and clients send requests as fast as they can: repeated bulk upserts of the same rows, large JSON writes, and reads with large responses, which fill the heap with garbage. Requests may be rejected as overload, and those are counted. */
 final class Pressure implements Part {
 
     private static final Duration LENGTH = Duration.ofSeconds(Math.round(60 * Double.parseDouble(System.getProperty("lynse.minutes", "10"))));
     private static final int GROUPS = 3;
     private static final int STORED_ROWS = 100_000;
     private static final int JSON_ROWS = 500;
-    private static final int LARGE_ANSWER = 1_000; // rows
+    private static final int LARGE_ANSWER = 1_000;
     private static final int CLIENTS_OF_A_KIND = 4;
 
     private interface Request {
         ApiResponse send(Random random) throws IOException;
     }
 
-    private final Map<Integer, LongAdder> answers = new ConcurrentHashMap<>(); // by status; 0: none
+    private final Map<Integer, LongAdder> answers = new ConcurrentHashMap<>(); // by HTTP status; 0 means no response
     private volatile boolean enough;
 
     @Override
@@ -51,11 +48,11 @@ final class Pressure implements Part {
             cpu = ServerCluster.cpu(cluster.nodes()) - cpu;
             collecting = collecting(cluster) - collecting;
             cluster.awaitWhole();
-            System.out.println("answers by status: " + new TreeMap<>(answers));
+            System.out.println("responses by status: " + new TreeMap<>(answers));
             return List.of(
                     Measurement.atMost(0, "promotions in %.1f minutes of full load".formatted(seconds / 60), cluster.epochs() - epochs, ""),
-                    Measurement.told("of all processors used by the nodes meanwhile", 100 * cpu / seconds / Runtime.getRuntime().availableProcessors(), "%"),
-                    Measurement.told("of its time a shard node stood still for its collector", 100 * collecting / seconds / cluster.shards().size(), "%"));
+                    Measurement.told("CPU usage of the nodes, all cores", 100 * cpu / seconds / Runtime.getRuntime().availableProcessors(), "%"),
+                    Measurement.told("time that a shard node spent in GC pauses", 100 * collecting / seconds / cluster.shards().size(), "%"));
         }
     }
 
@@ -94,7 +91,7 @@ final class Pressure implements Part {
         return Map.of("ids", IntStream.range(first, first + JSON_ROWS).boxed().toList(), "vectors", Collections.nCopies(JSON_ROWS, RowLoader.vector(random)));
     }
 
-    /** Seconds that all shard nodes together have stood still for their collectors. */
+    /** Returns the total GC pause time of all shard nodes, in seconds. */
     private static double collecting(ServerCluster cluster) throws IOException {
         double seconds = 0;
         for (Node node : cluster.shards()) {

@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** A collection of 384 components and about 150 bytes of fields per row, and the requests that fill it. The same vectors come again under other ids. */
+/** A collection with 384 dimensions and about 150 bytes of fields per row, and the requests that fill it. Every batch reuses the same vectors with different ids. */
 record RowLoader(Api api, String collection) {
 
     static final int DIMENSION = 384;
@@ -46,7 +46,7 @@ record RowLoader(Api api, String collection) {
         return Map.of("title", "row " + row, "text", text.toString(), "number", row);
     }
 
-    /** Made anew, and empty. */
+    /** Creates an empty collection, replacing any existing one. */
     static RowLoader fresh(ServerCluster cluster, String collection) {
         var rows = new RowLoader(cluster.api(), collection);
         await().atMost(Duration.ofMinutes(2)).ignoreExceptionsInstanceOf(IOException.class)
@@ -55,7 +55,7 @@ record RowLoader(Api api, String collection) {
         return rows;
     }
 
-    /** With the collection's name added to the body. */
+    /** Posts a request, with the database and collection names added to the body. */
     ApiResponse post(String path, Map<String, ?> body) throws IOException {
         var named = new HashMap<String, Object>(body);
         named.put("database_name", DATABASE);
@@ -63,14 +63,18 @@ record RowLoader(Api api, String collection) {
         return api.post(path, named);
     }
 
-    /** {@link #BATCH} rows with the ids from {@code first} on. @param verb {@code add} or {@code upsert} */
+    /**
+     * Writes {@link #BATCH} rows with ids starting at {@code first}.
+     *
+     * @param verb {@code add} or {@code upsert}
+     */
     ApiResponse batch(String verb, long first) throws IOException {
         String path = verb.equals("add") ? "/add_binary_ids" : "/upsert_binary";
         return api.postBinary("%s?database_name=%s&collection_name=%s&dim=%d&n_vectors=%d&ids_encoding=range&ids_start=%d&return_ids=false"
                 .formatted(path, DATABASE, collection, DIMENSION, BATCH, first), BODY);
     }
 
-    /** Adds that many rows, with ids from {@code first} on, over several connections. On return all are acknowledged. */
+    /** Adds {@code count} rows with ids starting at {@code first}, over several connections. Returns when all are acknowledged. */
     void fill(long first, int count) throws IOException {
         var next = new AtomicLong(first);
         Callable<Long> connection = () -> {

@@ -18,20 +18,21 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Shard groups of one size and a coordinator, each process with the JVM's options of a server. */
+/** Shard groups of equal size and one coordinator, all with production JVM options. */
 final class ServerCluster implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-    /** Tests start their nodes with fewer options than a server has. Here only the memory sizes are set. */
+    /** Replaces the JVM options that tests normally use. Only the memory sizes are set. */
     private static final Map<String, String> AS_A_SERVER = Map.of("LYNSE_JAVA_OPTS", LynseProcess.FIXED_MEMORY);
 
     private final Cluster cluster;
 
     /**
-     * Starts it.
-     * @param folder   which is made
-     * @param members  of each group, its primary counted
-     * @param settings of the shard nodes, as environment variables; none: the defaults
+     * Starts the cluster.
+     *
+     * @param folder the directory to create for it
+     * @param members members per group, including the primary
+     * @param settings environment variables for the shard nodes
      */
     ServerCluster(Path folder, int groupCount, int members, Map<String, String> settings) throws IOException {
         var environment = new HashMap<>(AS_A_SERVER);
@@ -62,24 +63,24 @@ final class ServerCluster implements AutoCloseable {
         return cluster.nodes();
     }
 
-    /** Of the processes of those nodes since they were started, in seconds. */
+    /** Returns the CPU time that the nodes have used since they started, in seconds. */
     static double cpu(List<Node> nodes) {
         return nodes.stream().mapToDouble(node -> node.cpu().toNanos() / 1e9).sum();
     }
 
-    /** Until every group has its primary, and every replica is active. */
+    /** Waits until every group has a primary and every replica is in sync. */
     void awaitWhole() {
         await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(100)).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().get("/readyz").status() == 200
                 && groupStates().stream().allMatch(group -> group.path("replicas").valueStream().allMatch(replica -> replica.path("state").asString().equals("active"))));
     }
 
-    /** Until a replica of the first group has applied what its primary had just now: an active one has it in its log, and may show less. */
+    /** Waits until a replica of the first group has applied the primary's current last entry. An in-sync replica has the entry in its log but may not have applied it. */
     void awaitApplied(Node replica) throws IOException {
         double last = cluster.primary(0).api().metric("lynse_last_lsn");
         await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(100)).until(() -> replica.api().metric("lynse_applied_lsn") >= last);
     }
 
-    /** Of all groups; each promotion raises it by one. */
+    /** Returns the sum of the epochs of all groups. Each promotion increases it by one. */
     long epochs() throws IOException {
         return groupStates().stream().mapToLong(group -> group.path("primary_epoch").asLong()).sum();
     }
@@ -88,7 +89,7 @@ final class ServerCluster implements AutoCloseable {
         return api().clusterInfo().path("shard_groups").valueStream().toList();
     }
 
-    /** Gigabytes go, the processes' words stay. */
+    /** Deletes the data, which can be gigabytes, and keeps the process logs. */
     @Override
     public void close() throws IOException {
         cluster.close();

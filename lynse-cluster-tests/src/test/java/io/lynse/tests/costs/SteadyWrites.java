@@ -13,20 +13,20 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Upserts of single rows at a steady pace, whoever is slow to answer; no answer may be an error. */
+/** Upserts single rows at a fixed rate, even if some responses are slow. Any error fails the test. */
 final class SteadyWrites implements AutoCloseable {
 
-    private static final int CONNECTIONS = 8; // so many may wait before the pace suffers
+    private static final int CONNECTIONS = 8; // the rate drops only if this many requests are waiting
     private static final int STORED_ROWS = 1_000;
 
     private final RowLoader rows;
     private final int perSecond;
     private final List<Thread> threads = new ArrayList<>();
-    private final ConcurrentSkipListSet<Long> answered = new ConcurrentSkipListSet<>(); // nanoTime
+    private final ConcurrentSkipListSet<Long> answered = new ConcurrentSkipListSet<>(); // completion times, from System.nanoTime
     private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean enough;
 
-    /** Begins. */
+    /** Starts writing. */
     SteadyWrites(RowLoader rows, int perSecond) {
         this.rows = rows;
         this.perSecond = perSecond;
@@ -52,7 +52,7 @@ final class SteadyWrites implements AutoCloseable {
         }
     }
 
-    /** Until the pace is kept: code that has hardly run is slow. */
+    /** Waits until the target rate is reached. Cold code is too slow at first. */
     void awaitSteady() {
         await().atMost(Duration.ofMinutes(5)).until(() -> {
             long before = System.nanoTime() - Duration.ofSeconds(2).toNanos();
@@ -60,7 +60,7 @@ final class SteadyWrites implements AutoCloseable {
         });
     }
 
-    /** Of the writes that were due since then, those that were answered. */
+    /** Returns the fraction of the writes scheduled since {@code startNanos} that have completed. */
     double ratioSince(long begun) {
         return answered.tailSet(begun).size() / ((System.nanoTime() - begun) / 1e9 * perSecond);
     }
@@ -74,6 +74,6 @@ final class SteadyWrites implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError(interrupted);
         }
-        if (!failures.isEmpty()) throw new AssertionError(failures.size() + " writes failed, as " + failures.peek());
+        if (!failures.isEmpty()) throw new AssertionError(failures.size() + " writes failed; the first: " + failures.peek());
     }
 }

@@ -1,4 +1,4 @@
-/** What replication costs and how fast it heals, measured on real processes at default settings and held against the bars that were promised. */
+/** Benchmarks of replication cost and recovery time. They run real processes with default settings and compare the results with their targets. */
 @NullMarked
 package io.lynse.tests.costs;
 

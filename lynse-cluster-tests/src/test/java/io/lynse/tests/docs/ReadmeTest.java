@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a document names must exist: a file that a link or a command points to, a module on the map. */
+/** Checks that the files, modules and classes that the main documents mention exist. */
 class ReadmeTest {
 
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:|#|mailto:)([^)#\\s]+)");
@@ -31,7 +31,7 @@ class ReadmeTest {
     void filesThatADocumentNamesExist(Path document) throws IOException {
         String text = Files.readString(document);
         List<String> named = Stream.concat(matches(LINK, text), matches(PROGRAM, text))
-                .map(name -> name.replaceAll("/\\.\\.\\./.*", "").replaceAll("[./]+$", "")) // a/.../b: the rest is left out for the reader
+                .map(name -> name.replaceAll("/\\.\\.\\./.*", "").replaceAll("[./]+$", "")) // in a/.../b, only a can be checked
                 .distinct().toList();
 
         assertThat(named).isNotEmpty().allSatisfy(name -> assertThat(Repository.root().resolve(name)).exists());
@@ -52,7 +52,7 @@ class ReadmeTest {
         assertThat(Files.readString(Repository.root().resolve(".ci/run"))).as("CI runs the test command that the README gives").contains("mvn verify");
     }
 
-    /** The table of rules names code and tests: a rename must not leave it pointing at nothing. */
+    /** The table of invariants names classes and tests, so a rename must update it. */
     @Test
     void classesThatTheArchitectureNamesExist() throws IOException {
         String map = Files.readString(Repository.root().resolve("ARCHITECTURE.md")) + Files.readString(Repository.root().resolve("docs/replication.md"));

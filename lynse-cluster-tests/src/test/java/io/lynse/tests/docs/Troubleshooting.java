@@ -12,10 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The table of {@code docs/operations/troubleshooting.md}. Whichever test provokes a symptom calls {@link #assertTold} with what the product said then,
- * so that operators find its very words on the page. {@link TroubleshootingTest} looks that no row is without such a test.
- */
+/** The table in {@code docs/operations/troubleshooting.md}. A test that provokes a symptom calls {@link #assertTold} with the product's output, which ensures that operators find the exact message on the page. {@link TroubleshootingTest} checks that every row has such a test. */
 public final class Troubleshooting {
 
     private static final int COLUMNS = 4;
@@ -24,17 +21,18 @@ public final class Troubleshooting {
     private Troubleshooting() {}
 
     /**
-     * Fails unless the page quotes it.
-     * @param symptom the first column of its row
+     * Asserts that the output contains the message that the page quotes for a symptom.
+     *
+     * @param symptom the first column of the row
      */
     public static void assertTold(String symptom, String said) throws IOException {
         String message = messages().getOrDefault(symptom, "");
         assertThat(message).as("a row '%s' in the troubleshooting table", symptom).isNotEmpty();
         String pattern = Stream.of(message.split(Pattern.quote(LEFT_OUT))).map(Pattern::quote).collect(Collectors.joining(".+?"));
-        assertThat(said).as("what the page tells of '%s'", symptom).containsPattern(Pattern.compile(pattern, Pattern.DOTALL));
+        assertThat(said).as("the documented message for '%s'", symptom).containsPattern(Pattern.compile(pattern, Pattern.DOTALL));
     }
 
-    /** What is said, by symptom. */
+    /** Returns the quoted messages by symptom. */
     static Map<String, String> messages() throws IOException {
         List<String> rows = Files.readAllLines(Repository.root().resolve("docs/operations/troubleshooting.md")).stream()
                 .filter(line -> line.startsWith("| ")).skip(1).toList();

@@ -17,7 +17,7 @@ class TroubleshootingTest {
         try (Stream<Path> files = Files.walk(Repository.root().resolve("lynse-cluster-tests/src/test/java"))) {
             for (Path file : files.filter(file -> file.toString().endsWith(".java")).toList()) {
                 String source = Files.readString(file);
-                if (source.contains("Troubleshooting.assertTold(")) tests.append(source);
+                if (source.contains("Troubleshooting.assertDocumented(")) tests.append(source);
             }
         }
         assertThat(Troubleshooting.messages().keySet()).hasSizeGreaterThan(8).filteredOn(symptom -> tests.indexOf('"' + symptom + '"') < 0).isEmpty();

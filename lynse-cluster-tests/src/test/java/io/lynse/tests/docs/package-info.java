@@ -1,4 +1,4 @@
-/** The documents say what is there. */
+/** Checks that the documentation matches the code. */
 @NullMarked
 package io.lynse.tests.docs;
 

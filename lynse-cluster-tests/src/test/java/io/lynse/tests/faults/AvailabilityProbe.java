@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** One connection that asks one thing after another of one shard group, and notes when it was answered. */
+/** Sends requests sequentially over one connection and records when each one succeeds. */
 final class AvailabilityProbe implements AutoCloseable {
 
     private static final long PAUSE_NANOS = 5_000_000;
@@ -19,9 +19,9 @@ final class AvailabilityProbe implements AutoCloseable {
     private final Api door;
     private final Supplier<Request> next;
     private final Thread thread;
-    private final List<Long> answers = new ArrayList<>(); // nanoTime; guarded by itself
-    private final List<String> failures = new ArrayList<>(); // guarded by answers
-    private long longestNanos; // guarded by answers
+    private final List<Long> answers = new ArrayList<>(); // completion times, from System.nanoTime; guarded by itself
+    private final List<String> failures = new ArrayList<>(); // guarded by successes
+    private long longestNanos; // guarded by successes
     private volatile boolean enough;
 
     AvailabilityProbe(Api door, Supplier<Request> next) {
@@ -54,21 +54,21 @@ final class AvailabilityProbe implements AutoCloseable {
         }
     }
 
-    /** Requests answered so far. */
+    /** Returns the number of successful requests so far. */
     int answered() {
         synchronized (answers) {
             return answers.size();
         }
     }
 
-    /** Those that failed. */
+    /** Returns a description of each failed request. */
     List<String> failures() {
         synchronized (answers) {
             return List.copyOf(failures);
         }
     }
 
-    /** The longest time from one answer to the next, and at the end from the last one until {@code until}; seconds. */
+    /** Returns the longest time without a successful response between {@code since} and {@code until}, in seconds. */
     double gap(long since, long until) {
         synchronized (answers) {
             long gap = 0;
@@ -82,7 +82,7 @@ final class AvailabilityProbe implements AutoCloseable {
         }
     }
 
-    /** Seconds. */
+    /** Returns the longest request latency, in seconds. */
     double longest() {
         synchronized (answers) {
             return longestNanos / 1e9;

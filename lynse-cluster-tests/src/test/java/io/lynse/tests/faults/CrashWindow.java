@@ -3,25 +3,22 @@ package io.lynse.tests.faults;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * A moment of a write at which its primary's death asks the most of a group. Each lasts a millisecond, and a kill at random all but never meets one.
- * So it is held open: what the primary sends to some nodes gets lost, and it dies before it can do anything about that.
- */
+/** A point in a write at which a primary crash is hardest to handle. Each lasts about a millisecond, so a random kill almost never hits one. The test therefore holds the window open: it drops the primary's packets to some nodes, and kills the primary before it can react. */
 enum CrashWindow {
-    /** The entry is in the primary's log alone: it must not have been acknowledged, and is cut off when that member returns. */
+    /** The entry is only in the primary's log. It must not have been acknowledged, and it is truncated when that member returns. */
     BEFORE_REPLICATION,
-    /** The entry is committed, and no coordinator knows: the successor must tell its result, and not do it again. */
+    /** The entry is committed, but no coordinator has the response. The new primary must return its cached result and must not apply it again. */
     BEFORE_ANSWER;
 
-    /** Enough for every writer to send a request; half of the time after which a primary goes on without a silent replica, which then cannot follow it. */
+    /** Long enough for every writer to send a request. It is half the replication timeout, after which the primary would remove the replica from the in-sync set and the replica could not be promoted. */
     static final Duration OPEN = Duration.ofMillis(500);
 
-    /** Seeds that follow each other take turns. */
+    /** Alternates between the windows for consecutive seeds. */
     static CrashWindow of(long seed) {
         return values()[Math.floorMod(seed, values().length)];
     }
 
-    /** What holds it open at that primary. */
+    /** Returns the partition of the primary that holds this window open. */
     Cut cut(LiveCluster cluster, Member primary) {
         List<Member> unreached = switch (this) {
             case BEFORE_REPLICATION -> cluster.group(cluster.groupOf(primary)).stream().filter(member -> !member.equals(primary)).toList();

@@ -3,15 +3,15 @@ package io.lynse.tests.faults;
 import java.util.List;
 
 /**
- * What a node cannot reach.
+ * A network partition around one node.
  *
- * @param others   places of other nodes
- * @param clients  whether clients are cut off, too
- * @param refusing whether packets are answered with a reset, as a machine without that process would; else nothing comes back
+ * @param others the network positions of the nodes that it cannot reach
+ * @param clients whether clients are also disconnected
+ * @param refusing whether packets get a TCP reset, as if the process were gone, instead of being dropped silently
  */
 record Cut(List<Integer> others, boolean clients, Way way, boolean refusing) {
 
-    /** Which packets do not arrive, seen from the node. */
+    /** Which packets are lost, from the node's point of view. */
     enum Way {
         BOTH,
         IN,

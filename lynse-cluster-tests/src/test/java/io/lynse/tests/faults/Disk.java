@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A small file system of its own for one node's data, in a file. Needs root and loop devices. */
+/** A small file-backed file system for one node's data. Requires root and loop devices. */
 final class Disk implements AutoCloseable {
 
-    private static final long BYTES = 2L << 30; // sparse: what is not written takes no space
+    private static final long BYTES = 2L << 30; // the file is sparse, so unwritten blocks take no space
     private static final long PIECE_LEAST = 4096;
     private static final Duration HELD = Duration.ofMillis(150);
     private static final Duration LET_GO = Duration.ofMillis(30);
@@ -21,7 +21,11 @@ final class Disk implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** @param folder where it is mounted; made when it does not exist */
+    /**
+     * Creates and mounts a file system.
+     *
+     * @param folder the mount point, which is created if necessary
+     */
     static Disk mount(Path folder) throws IOException {
         Files.createDirectories(folder);
         Path image = folder.resolveSibling(folder.getFileName() + ".img");
@@ -33,7 +37,7 @@ final class Disk implements AutoCloseable {
         return new Disk(folder);
     }
 
-    /** What a run that was itself killed has left there. */
+    /** Unmounts the file systems that a killed test run left behind. */
     static void unmountBelow(Path folder) throws IOException {
         for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
             Path place = Path.of(mount.split(" ")[1]);
@@ -41,7 +45,7 @@ final class Disk implements AutoCloseable {
         }
     }
 
-    /** Whoever writes or forces anything waits from now on. */
+    /** Blocks all writes and fsyncs until {@link #thaw} is called. */
     void freeze() throws IOException {
         Shell.run("fsfreeze -f " + folder);
     }
@@ -50,7 +54,7 @@ final class Disk implements AutoCloseable {
         Shell.run("fsfreeze -u " + folder);
     }
 
-    /** Holds everything up for a moment, again and again. */
+    /** Simulates a slow disk by repeatedly freezing it for a moment. */
     void slow(Duration lasts) throws IOException {
         long end = System.nanoTime() + lasts.toNanos();
         while (System.nanoTime() < end) {
@@ -64,7 +68,7 @@ final class Disk implements AutoCloseable {
         }
     }
 
-    /** Takes all space that is left, in pieces that get smaller. */
+    /** Uses up all free space, with files of decreasing size. */
     void fill() throws IOException {
         Files.createDirectories(filler());
         int pieces = 0;
@@ -72,7 +76,7 @@ final class Disk implements AutoCloseable {
             try {
                 Shell.run("fallocate -l " + size + " " + filler().resolve("piece-" + pieces++));
             } catch (IOException tooLarge) {
-                // A smaller one may fit.
+                // A smaller file may still fit.
             }
         }
     }
@@ -88,7 +92,7 @@ final class Disk implements AutoCloseable {
         return folder.resolve("filler");
     }
 
-    /** Even when it is frozen, and though a process may still be ending there. */
+    /** Unmounts the file system, even if it is frozen or an exiting process still uses it. */
     @Override
     public void close() throws IOException {
         try {

@@ -8,26 +8,26 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * One thing that goes wrong for a while.
+ * One temporary fault.
  *
- * @param afterMillis  since the fault before began; faults overlap
- * @param chance       seed for what is left open, as the shape of a cut
+ * @param afterMillis the delay since the start of the previous fault; faults can overlap
+ * @param chance the seed for the remaining choices, such as the shape of a partition
  */
 record Fault(Kind kind, Victim victim, long afterMillis, long lastsMillis, long chance) {
 
     enum Kind {
-        /** SIGKILL, and a start afterwards on the same disk. */
+        /** SIGKILL, followed by a restart on the same disk. */
         KILL(200, 5_000),
         /** SIGSTOP and SIGCONT. */
         PAUSE(300, 8_000),
-        /** Of the network, as {@link Cut} says. */
+        /** A network partition; see {@link Cut}. */
         PARTITION(500, 8_000),
         FULL_DISK(1_000, 6_000),
-        /** It holds everything up again and again, but not for long. */
+        /** The disk stalls briefly and repeatedly. */
         SLOW_DISK(2_000, 6_000),
-        /** Nothing that is written or forced comes back. */
+        /** Writes and fsyncs block. */
         STUCK_DISK(500, 8_000),
-        /** The wall clock is set forward or back, and right again in the end. */
+        /** The wall clock jumps forward or back, and is restored afterwards. */
         CLOCK_JUMP(500, 8_000);
 
         private final int least;
@@ -58,7 +58,7 @@ record Fault(Kind kind, Victim victim, long afterMillis, long lastsMillis, long 
         }
     }
 
-    /** Whom it befalls: any node of that kind at that moment. */
+    /** The role of the affected node. Any node that has the role at that moment can be chosen. */
     enum Victim {
         PRIMARY,
         REPLICA,
@@ -72,9 +72,9 @@ record Fault(Kind kind, Victim victim, long afterMillis, long lastsMillis, long 
     }
 
     /**
-     * Kills half of the kinds of nodes, and with the next seed (an odd one) the other half; some faults of each other kind that is possible. A function
-     * of its arguments alone.
-     * @param lengthMillis from the first to about the end of the last
+     * Returns a deterministic fault schedule. An even seed kills nodes in half of the roles, and the following odd seed kills the other half. The schedule also has faults of every other possible kind.
+     *
+     * @param lengthMillis the approximate time from the first fault to the end of the last
      */
     static List<Fault> plan(long seed, Set<Kind> possible, long lengthMillis) {
         var random = new Random(seed);

@@ -16,10 +16,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Carries a plan of faults out, each on a thread of its own, and leaves every node up, every link whole, every disk and clock as it was. */
+/** Injects a schedule of faults, each on its own thread. Afterwards every node is running, and the network, disks and clocks are restored. */
 final class FaultInjector {
 
-    /** Longer than any other fault lasts, and than it takes to elect another: then there is one to befall. */
+    /** Longer than any other fault plus an election, so that a victim becomes available in time. */
     private static final Duration PATIENCE = Duration.ofSeconds(45);
     private static final Duration PROMOTION_MOST = Duration.ofSeconds(15);
     private static final long AGAIN_MILLIS = 100;
@@ -31,7 +31,7 @@ final class FaultInjector {
 
     private final Machine machine;
     private final LiveCluster cluster;
-    private final Set<Member> ailing = new HashSet<>(); // one thing at a time: a frozen process cannot be killed, nor one whose disk is stuck
+    private final Set<Member> ailing = new HashSet<>(); // one fault per node at a time, because a paused process or one with a stuck disk cannot be killed
     private final List<String> told = Collections.synchronizedList(new ArrayList<>());
     private final List<String> wrong = Collections.synchronizedList(new ArrayList<>());
     private final long begun = System.nanoTime();
@@ -41,7 +41,7 @@ final class FaultInjector {
         this.cluster = cluster;
     }
 
-    /** Returns when the last fault is over. */
+    /** Injects the faults and returns when the last one has ended. */
     void carryOut(List<Fault> plan) throws InterruptedException {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
@@ -54,13 +54,14 @@ final class FaultInjector {
             }
             for (Future<?> one : running) one.get();
         } catch (ExecutionException failed) {
-            throw new AssertionError("a fault could not be carried out; so far:\n" + String.join("\n", told), failed.getCause());
+            throw new AssertionError("failed to inject a fault; history so far:\n" + String.join("\n", told), failed.getCause());
         }
     }
 
     /**
-     * Kills a primary in that window, and starts it again when another one leads. Not beside other faults: they would keep the promotion from coming.
-     * @return whether it came: a primary that was quick to leave its replica out has no successor
+     * Kills a primary in the given window, and restarts it after another member is promoted. Must not overlap with other faults, which could prevent the promotion.
+     *
+     * @return whether a member was promoted; none is if the primary had already removed its replica from the in-sync set
      */
     boolean killPrimary(CrashWindow window, Random random) throws IOException, InterruptedException {
         List<Member> primaries = primaries();
@@ -70,7 +71,7 @@ final class FaultInjector {
         tell(primary, Victim.PRIMARY, "is killed " + window);
         primary.node().kill();
         boolean replaced = awaitSuccessor(primary);
-        machine.network().heal(primary.number()); // no sooner: the system still sends what the dead process had given it
+        machine.network().heal(primary.number()); // not earlier, because the kernel keeps sending the dead process's buffered data
         restart(primary, Victim.PRIMARY);
         return replaced;
     }
@@ -86,12 +87,12 @@ final class FaultInjector {
         return await().atMost(PATIENCE).until(() -> cluster.are(Victim.PRIMARY), known -> !known.isEmpty());
     }
 
-    /** What was done, line by line. */
+    /** Returns the history of injected faults, one line per event. */
     List<String> told() {
         return copy(told);
     }
 
-    /** What was planned and not done, and nodes that ended by themselves; none: the run shows what it should. */
+    /** Returns the faults that could not be injected and the nodes that exited unexpectedly. Empty for a valid run. */
     List<String> wrong() {
         return copy(wrong);
     }
@@ -117,7 +118,7 @@ final class FaultInjector {
                 return;
             }
         }
-        wrong.add("%8.3f s  %s finds no %s that is well".formatted(seconds(), fault.kind(), fault.victim()));
+        wrong.add("%8.3f s  %s found no healthy %s".formatted(seconds(), fault.kind(), fault.victim()));
     }
 
     private boolean claim(Member member) {
@@ -133,7 +134,7 @@ final class FaultInjector {
     }
 
     private void befall(Fault fault, Member member, Random random) throws IOException, InterruptedException {
-        if (!member.node().isAlive()) wrong.add("%8.3f s  %s has ended by itself".formatted(seconds(), member.node().name()));
+        if (!member.node().isAlive()) wrong.add("%8.3f s  %s exited unexpectedly".formatted(seconds(), member.node().name()));
         Duration lasts = Duration.ofMillis(fault.lastsMillis());
         Victim victim = fault.victim();
         switch (fault.kind()) {
@@ -146,14 +147,14 @@ final class FaultInjector {
             case PAUSE -> during(member, victim, "is paused", lasts, member.node()::pause, member.node()::resume);
             case PARTITION -> {
                 Cut cut = cut(member, random);
-                during(member, victim, "is cut off: " + cut, lasts, () -> machine.network().cut(member.number(), cut), () -> machine.network().heal(member.number()));
+                during(member, victim, "is partitioned: " + cut, lasts, () -> machine.network().cut(member.number(), cut), () -> machine.network().heal(member.number()));
             }
             case FULL_DISK -> during(member, victim, "has a full disk", lasts, member.disk()::fill, member.disk()::empty);
             case STUCK_DISK -> during(member, victim, "has a stuck disk", lasts, member.disk()::freeze, member.disk()::thaw);
             case SLOW_DISK -> {
                 tell(member, victim, "has a slow disk");
                 member.disk().slow(lasts);
-                tell(member, victim, "has no slow disk any more");
+                tell(member, victim, "no longer has a slow disk");
             }
             case CLOCK_JUMP -> {
                 Duration ahead = Duration.ofSeconds(random.nextInt(-JUMP_SECONDS_MOST, JUMP_SECONDS_MOST));
@@ -176,10 +177,10 @@ final class FaultInjector {
         } finally {
             end.run();
         }
-        tell(member, victim, "no longer " + what);
+        tell(member, victim, "recovered from: " + what);
     }
 
-    /** From everything; from all nodes, with its clients left; from those of its own kind; or from the others. */
+    /** Chooses a partition: from all nodes and clients, from all nodes only, from its own group, from all nodes of its own kind, or from all nodes of the other kind. */
     private Cut cut(Member member, Random random) {
         boolean coordinates = cluster.coordinators().contains(member);
         List<Member> same = coordinates ? cluster.coordinators() : cluster.shards();

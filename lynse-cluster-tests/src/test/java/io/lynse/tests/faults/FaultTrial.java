@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
-/** One run: a fresh collection, writers and readers at both coordinators, a kill in a {@link CrashWindow}, a plan of faults, and the judgement when all is well again. */
+/** One fault run. It creates a collection, starts writers and readers on both coordinators, kills a primary in a {@link CrashWindow} and injects a schedule of faults. When the cluster has recovered, it verifies the data. */
 final class FaultTrial {
 
     private static final String DATABASE = "faults";
@@ -33,9 +33,11 @@ final class FaultTrial {
     private static final Duration READER_PAUSE = Duration.ofMillis(20);
 
     /**
-     * @param broken  promises, by kind; none: the run has passed
-     * @param summary what was done, in one line
-     * @param faults  line by line
+     * The result of a run.
+     *
+     * @param broken the violated guarantees, by kind; empty if the run passed
+     * @param summary a one-line summary
+     * @param faults the fault history
      */
     record Verdict(List<String> broken, String summary, List<String> faults) {}
 
@@ -67,17 +69,17 @@ final class FaultTrial {
             mishaps.carryOut(plan);
         }
         broken.addAll(mishaps.wrong());
-        if (readers.strong() == 0) broken.add("no strong read was answered");
-        if (readers.spread() == 0) broken.add("no read from any member was answered");
+        if (readers.strong() == 0) broken.add("no strong read succeeded");
+        if (readers.spread() == 0) broken.add("no read from any member succeeded");
         judge(readers);
-        String summary = "%s, then %d faults; %d rows acknowledged, %d requests failed; %d reads, %d of them strong, %d from any member, %d failed, %d saw an older row"
+        String summary = "%s, then %d faults; %d rows acknowledged, %d requests failed; %d reads, %d of them strong, %d from any member, %d failed, %d stale"
                 .formatted(opening, plan.size(), ledger.acknowledgedRows(), writers.failures().size(), readers.answered(), readers.strong(), readers.spread(), readers.failed(), readers.older());
         return new Verdict(broken, summary, mishaps.told());
     }
 
-    /** The first fault, while the cluster is whole and writes flow. @return what it came to */
+    /** Injects the first fault, while the cluster is healthy and taking writes. Returns a description of the outcome. */
     private String open(FaultInjector mishaps, Random random) throws IOException, InterruptedException {
-        if (!machine.possible().contains(Fault.Kind.PARTITION)) return "no crash window without partitions";
+        if (!machine.possible().contains(Fault.Kind.PARTITION)) return "crash window skipped because partitions are not supported";
         await().atMost(PATIENCE).until(() -> ledger.acknowledgedRows() >= FIRST_ROWS && cluster.troubles().isEmpty());
         CrashWindow window = CrashWindow.of(seed);
         boolean replaced = mishaps.killPrimary(window, random);
@@ -96,10 +98,10 @@ final class FaultTrial {
         try {
             await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> cluster.troubles().isEmpty());
         } catch (ConditionTimeoutException notYet) {
-            broken.add("not whole after " + PATIENCE + ": " + cluster.troubles());
+            broken.add("not healthy after " + PATIENCE + ": " + cluster.troubles());
         }
         Api door = cluster.coordinators().getLast().node().api();
-        // A request may fail all the same, where the machine stands still while everything is read.
+        // Retry, because reading all rows can time out if the machine stalls.
         List<ObservedRow> found = await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> rows(door), _ -> true);
         tell(ledger.problems(found), "found");
         for (int group = 0; group < LiveCluster.GROUPS; group++) compare(cluster.group(group));
@@ -107,19 +109,19 @@ final class FaultTrial {
 
     private void tell(List<LedgerProblem> problems, String how) {
         Map<LedgerProblem.Kind, List<LedgerProblem>> kinds = problems.stream().collect(Collectors.groupingBy(LedgerProblem::kind, () -> new EnumMap<>(LedgerProblem.Kind.class), Collectors.toList()));
-        kinds.forEach((kind, those) -> broken.add(how + " " + those.size() + " " + kind + ", as " + those.subList(0, Math.min(5, those.size()))));
+        kinds.forEach((kind, those) -> broken.add(how + " " + those.size() + " " + kind + ", for example " + those.subList(0, Math.min(5, those.size()))));
     }
 
-    /** As whoever supervises a node would. */
+    /** Restarts the nodes that have exited, as a process supervisor would. */
     private void startWhatHasEnded() throws IOException {
         for (Member member : cluster.members()) {
             if (member.node().isAlive()) continue;
-            broken.add(member.node().name() + " has ended by itself");
+            broken.add(member.node().name() + " exited unexpectedly");
             member.node().start().awaitReady();
         }
     }
 
-    /** A replica applies what was committed a moment later. */
+    /** Waits until all members have the same rows. A replica applies committed entries slightly later than the primary. */
     private void compare(List<Member> group) {
         try {
             await().atMost(PATIENCE).ignoreExceptions().until(() -> group.stream().map(this::copy).distinct().count() == 1);
@@ -143,7 +145,7 @@ final class FaultTrial {
 
     private static JsonNode answered(Api api, String path, Map<String, Object> body) throws IOException {
         ApiResponse answer = api.post(path, body);
-        if (answer.status() != 200) throw new IOException(api.base() + path + " was answered " + answer);
+        if (answer.status() != 200) throw new IOException(api.base() + path + " returned " + answer);
         return answer.params();
     }
 

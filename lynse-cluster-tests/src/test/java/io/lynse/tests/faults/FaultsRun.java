@@ -12,17 +12,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nothing that was acknowledged is lost, whatever fails. {@code -Dlynse.runs=N} makes N runs of {@code -Dlynse.seconds=60} with the seeds from
- * {@code -Dlynse.seed=S} on. They follow each other on one cluster, so that each also finds what the earlier ones left; after one that failed the next
- * begins with a new cluster. A seed fixes the faults, not what the machine makes of them. Logs and what was done stay in
- * {@code target/processes/faults-SEED}, named for the first run of that cluster.
+ * Checks that no acknowledged write is lost under any fault. {@code -Dlynse.runs=N} performs N runs of {@code -Dlynse.seconds=60} each, with consecutive seeds starting at {@code -Dlynse.seed=S}.
+ *
+ * <p>The runs share one cluster, so each run also verifies the data of the earlier ones. After a failed run, the next one starts a new cluster. A seed determines the faults but not the timing. Logs and the fault history are kept in {@code target/processes/faults-SEED}, named after the cluster's first run.
  */
 class FaultsRun {
 
     private static final int RUNS = Integer.getInteger("lynse.runs", 1);
     private static final long FIRST = Long.getLong("lynse.seed", 1);
     private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("lynse.seconds", 60));
-    /** Everything is read in one request when a run is judged. */
+    /** Verification reads all rows in one request, so the result limit is disabled. */
     private static final List<String> COORDINATORS = List.of("--request-timeout-secs", "10", "--max-top-k", "0");
     private static final boolean CI = "true".equals(System.getenv("CI"));
 
@@ -34,7 +33,7 @@ class FaultsRun {
             Path folder = folder(seed);
             try (var machine = new Machine(folder, LiveCluster.NODES); var cluster = new LiveCluster(machine, folder, Member.SMALL_JVM, COORDINATORS)) {
                 machine.skipped().forEach((kind, reason) -> System.out.println("skipped: " + kind + ": " + reason));
-                if (CI) assertThat(machine.skipped()).as("faults that this machine cannot have, and CI=true").isEmpty();
+                if (CI) assertThat(machine.skipped()).as("faults that this machine does not support, although CI=true requires all").isEmpty();
                 cluster.start();
                 boolean well = true;
                 for (; well && seed < FIRST + RUNS; seed++) {

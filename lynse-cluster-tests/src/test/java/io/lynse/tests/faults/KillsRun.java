@@ -25,11 +25,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * How long clients wait when a node goes away, at default settings: {@code -Dlynse.kills=3} times each {@link Outage}. Three groups with replicas, a
- * writer and a reader for each group and one who searches all of them, all requests with 10 seconds left. They go through the leading coordinator and the standby
- * in turns, as behind a load balancer. A round passes when no request failed and no gap is
- * longer than the outage may cause. The figures mean something only on a machine that does nothing else. Nodes run as {@code bin/lynse serve} starts them;
- * {@code -Dlynse.small-nodes=true} gives them the JVM of the fault suite's. {@code -Dlynse.rows=N} are there before the first outage.
+ * Measures how long clients wait when a node fails, with default settings. Each {@link Outage} runs {@code -Dlynse.kills=3} times.
+ *
+ * <p>The cluster has three replicated groups. Each group has one writer and one reader, and one more client searches all groups. Requests time out after 10 seconds. Rounds alternate between the leading and the standby coordinator, as a load balancer would. A round passes if no request fails and no gap exceeds the outage's target. The results are meaningful only on an otherwise idle machine.
+ *
+ * <p>Nodes use the JVM options of {@code bin/lynse serve}, or those of the fault suite with {@code -Dlynse.small-nodes=true}. {@code -Dlynse.rows=N} loads N rows before the first outage.
  */
 class KillsRun {
 
@@ -38,8 +38,8 @@ class KillsRun {
     private static final int ROWS_AT_ONCE = 1_000;
     private static final String JVM = Boolean.getBoolean("lynse.small-nodes") ? Member.SMALL_JVM : Member.SERVER_JVM;
     private static final Duration PATIENCE = Duration.ofSeconds(300);
-    private static final Duration AFTER = Duration.ofSeconds(8); // longer than any gap that may be
-    private static final Duration REQUEST = Duration.ofSeconds(15); // a coordinator gives up before
+    private static final Duration AFTER = Duration.ofSeconds(8); // longer than any allowed gap
+    private static final Duration REQUEST = Duration.ofSeconds(15); // longer than the coordinator's own timeout
     private static final int FIRST_ANSWERS = 2_000;
     private static final int WARM_ANSWERS = 200;
     private static final double OTHERS_MAX_SECONDS = 1.0;
@@ -47,19 +47,21 @@ class KillsRun {
     private static final String COLLECTION = "rows";
 
     /**
-     * What happened to whom.
-     * @param group   of the node; -1: it is a coordinator
-     * @param ledRaft whether the node was the Raft leader, as far as coordinators knew
-     * @param standby whether the clients went through the standby coordinator
-     * @param begun   {@code System.nanoTime()}, as is {@code ended}
+     * One injected outage.
+     *
+     * @param group the node's shard group, or -1 for a coordinator
+     * @param ledRaft whether the coordinators considered the node the Raft leader
+     * @param standby whether the clients used the standby coordinator
+     * @param begun from {@code System.nanoTime()}, like {@code ended}
      */
     private record Event(int group, boolean ledRaft, boolean standby, Instant at, long begun, long ended) {}
 
     /**
-     * Longest gaps and waits, seconds.
-     * @param at      when the outage began, to find it in the nodes' logs
-     * @param others  the longest gap of writes to groups that were not befallen; 0: there were none
-     * @param longest the longest request since the clients began, which was before the outage
+     * The longest gaps and latencies of one round, in seconds.
+     *
+     * @param at when the outage began, for finding it in the nodes' logs
+     * @param others the longest gap in writes to unaffected groups, or 0 if there were none
+     * @param longest the longest request since the clients started, which was before the outage
      */
     private record Round(Instant at, boolean ledRaft, boolean standby, double writes, double reads, double searches, double others, double longest, List<String> failures) {
 
@@ -72,12 +74,12 @@ class KillsRun {
         }
     }
 
-    /** Of both clusters, for one table. */
+    /** The rounds of both test methods, for a single table. */
     private static final Map<Outage, List<Round>> ROUNDS = new EnumMap<>(Outage.class);
     private static int planned;
 
     private final AtomicLong nextId = new AtomicLong();
-    /** How many each client has before a node goes away. More in a new cluster: one that loses a node has served for a while, and all is cold there. */
+    /** Successful requests that each client needs before an outage. A new cluster needs more, because it is cold and a production cluster would be warm. */
     private int answersBefore = FIRST_ANSWERS;
     private GroupRows keepers = new GroupRows(new CollectionName(DATABASE, COLLECTION), List.of());
 
@@ -95,13 +97,13 @@ class KillsRun {
         Disk.unmountBelow(Repository.root().resolve("lynse-cluster-tests/target/processes").resolve(name));
         Path folder = Repository.freshFolder(name);
         try (var machine = Machine.withDisks(folder)) {
-            assumeThat(machine.possible()).as("faults that this machine can have: %s", machine.skipped()).contains(Fault.Kind.STUCK_DISK, Fault.Kind.FULL_DISK);
+            assumeThat(machine.possible()).as("faults that this machine supports; skipped: %s", machine.skipped()).contains(Fault.Kind.STUCK_DISK, Fault.Kind.FULL_DISK);
             hardlyNotice(machine, folder, Outage.ofDisks());
         }
     }
 
     private void hardlyNotice(Machine machine, Path folder, List<Outage> outages) throws IOException, InterruptedException {
-        assumeThat(outages).as("outages of this kind that were chosen").isNotEmpty();
+        assumeThat(outages).as("selected outages of this kind").isNotEmpty();
         planned += KILLS * outages.size();
         var failed = new ArrayList<String>();
         try (var cluster = new LiveCluster(machine, folder, JVM, List.of("--request-timeout-secs", "10"))) {
@@ -152,7 +154,7 @@ class KillsRun {
             await().atMost(PATIENCE).until(() -> searchers.getFirst().answered() > answersBefore && IntStream.range(0, LiveCluster.GROUPS)
                     .allMatch(i -> writers.get(i).answered() > answersBefore && readers.get(i).answered() > answersBefore));
             answersBefore = WARM_ANSWERS;
-            // The lead of the metadata may have moved while the clients began. A coordinator stays: the door was chosen beside it.
+            // The Raft leader may have changed during the warm-up. A coordinator victim is kept, because the clients' endpoint was chosen with it.
             if (!outage.befallsCoordinator()) victim = victim(cluster, outage);
             int group = outage.befallsCoordinator() ? -1 : cluster.groupOf(victim);
             boolean ledRaft = cluster.are(Fault.Victim.RAFT_LEADER).contains(victim);
@@ -170,7 +172,7 @@ class KillsRun {
         return judged(writers, readers, searchers.getFirst(), event);
     }
 
-    /** Whom the outage may befall, when all is well. */
+    /** Waits for a healthy cluster and selects the node for the outage. */
     private static Member victim(LiveCluster cluster, Outage outage) {
         await().atMost(PATIENCE).until(() -> cluster.troubles().isEmpty());
         Member victim = switch (outage.victim()) {
@@ -230,10 +232,10 @@ class KillsRun {
         return new AvailabilityProbe.Request("/search", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "vector", List.of(1), "k", 1));
     }
 
-    /** Lines for docs/benchmarks.md. A run that broke off tells what it had; the rest has failed. */
+    /** Prints the table for docs/benchmarks.md. If the run was aborted, the missing rounds count as failed. */
     @AfterAll
     static void tell() {
-        System.out.println("| outage | times | of them the Raft leader | bar | over it | gap of writes, longest; median | of reads | of searches | of writes to other groups | failed requests |");
+        System.out.println("| outage | rounds | as Raft leader | target | over target | write gap (max; median) | read gap | search gap | write gap in other groups | failed requests |");
         System.out.println("|---|---|---|---|---|---|---|---|---|---|");
         ROUNDS.forEach((outage, rounds) -> System.out.println(line(outage, rounds)));
         long passed = ROUNDS.entrySet().stream().mapToLong(entry -> entry.getValue().stream().filter(round -> round.passes(entry.getKey())).count()).sum();
@@ -247,7 +249,7 @@ class KillsRun {
                 rounds.stream().mapToInt(round -> round.failures().size()).sum());
     }
 
-    /** The longest one and the median. */
+    /** Formats the longest and the median gap. */
     private static String gaps(List<Round> rounds, ToDoubleFunction<Round> gap) {
         double[] sorted = rounds.stream().mapToDouble(gap).sorted().toArray();
         double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;

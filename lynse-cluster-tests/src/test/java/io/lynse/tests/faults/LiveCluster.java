@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Three shard groups of a primary and a replica each, their primaries the first owners of the metadata, and two coordinators. */
+/** A cluster of two coordinators and three shard groups, each with a primary and a replica. The primaries are the initial metadata owners. */
 final class LiveCluster implements AutoCloseable {
 
     static final int GROUPS = 3;
@@ -34,12 +34,13 @@ final class LiveCluster implements AutoCloseable {
     private final List<Member> coordinators = new ArrayList<>();
 
     /**
-     * Starts nothing yet.
-     * @param jvm              options of every node's, as {@link Member} has them
-     * @param coordinatorFlags beside what they need
+     * Configures the cluster without starting it.
+     *
+     * @param jvm the JVM options of every node; see {@link Member}
+     * @param coordinatorFlags additional flags for the coordinators
      */
     LiveCluster(Machine machine, Path folder, String jvm, List<String> coordinatorFlags) throws IOException {
-        // Every copy is read as a whole when the runs are judged.
+        // Verification reads all rows of every member in one request.
         ClusterBuilder builder = Cluster.builder(folder).shardFlags("--max-top-k", "0")
                 .coordinatorFlags(coordinatorFlags.toArray(String[]::new))
                 .places(machine::places);
@@ -82,14 +83,14 @@ final class LiveCluster implements AutoCloseable {
         return List.copyOf(coordinators);
     }
 
-    /** Of all members of one group. */
+    /** Returns the members of one group. */
     List<Member> group(int group) {
         return shards.subList(group * GROUP_SIZE, (group + 1) * GROUP_SIZE);
     }
 
-    // ---- who is who, as far as a coordinator that answers knows
+    // ---- roles, as reported by any coordinator that responds
 
-    /** Those that are of that kind now; empty: nobody knows. */
+    /** Returns the nodes that currently have the role, or an empty list if that is unknown. */
     List<Member> are(Fault.Victim kind) {
         return switch (kind) {
             case PRIMARY -> at(groups(group -> List.of(group.path("primary"))));
@@ -101,12 +102,12 @@ final class LiveCluster implements AutoCloseable {
         };
     }
 
-    /** The coordinator that leads. */
+    /** Waits for a leading coordinator and returns it. */
     Member leader() {
         return await().atMost(Duration.ofMinutes(5)).until(() -> are(Fault.Victim.LEADING_COORDINATOR), those -> !those.isEmpty()).getFirst();
     }
 
-    /** A primary that the outage may befall; where it must be the Raft leader, the leader takes its group over first. */
+    /** Returns a primary that suits the outage. If it must be the Raft leader, a switchover first makes the Raft leader the primary of its group. */
     Member primary(Outage outage, Duration patience) {
         return await().atMost(patience).ignoreExceptions().until(() -> {
             List<Member> primaries = are(Fault.Victim.PRIMARY);
@@ -147,14 +148,14 @@ final class LiveCluster implements AutoCloseable {
         }
     }
 
-    // ---- whether all is well
+    // ---- health
 
-    /** What is missing until every member is active and every node answers; empty: nothing. */
+    /** Returns the current health problems. The list is empty when every node responds and every member is in sync. */
     List<String> troubles() {
         var troubles = new ArrayList<String>();
         for (Member coordinator : coordinators) {
             JsonNode info = look(coordinator, "/cluster_info?tables=false").orElse(MissingNode.getInstance());
-            if (info.isMissingNode()) troubles.add(coordinator.node().name() + " does not answer");
+            if (info.isMissingNode()) troubles.add(coordinator.node().name() + " does not respond");
             info.path("degraded_reasons").forEach(reason -> troubles.add(reason.asString()));
             for (JsonNode group : info.path("shard_groups")) {
                 for (JsonNode replica : group.path("replicas")) {
@@ -162,11 +163,11 @@ final class LiveCluster implements AutoCloseable {
                 }
             }
         }
-        if (coordinators.stream().filter(this::leads).count() != 1) troubles.add("no coordinator leads, or more than one");
+        if (coordinators.stream().filter(this::leads).count() != 1) troubles.add("there is not exactly one leading coordinator");
         return troubles;
     }
 
-    // ---- what is stored
+    // ---- data placement
 
     int groupOf(Member shard) {
         return IntStream.range(0, GROUPS).filter(group -> group(group).contains(shard)).findFirst().orElseThrow();

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What this machine can do to a cluster: faults that need what it lacks are left out, by name and with the reason. */
+/** The fault injection facilities of this machine. Unsupported kinds of fault are skipped and reported with the reason. */
 final class Machine implements AutoCloseable {
 
     private static final Set<Fault.Kind> DISKS = EnumSet.of(Fault.Kind.FULL_DISK, Fault.Kind.SLOW_DISK, Fault.Kind.STUCK_DISK);
@@ -24,8 +24,10 @@ final class Machine implements AutoCloseable {
     private final @Nullable Path clocks;
 
     /**
-     * @param folder which is empty
-     * @param places how many nodes there will be
+     * Detects and sets up all available facilities.
+     *
+     * @param folder an empty directory
+     * @param places the number of nodes
      */
     Machine(Path folder, int places) {
         this.folder = folder;
@@ -38,15 +40,15 @@ final class Machine implements AutoCloseable {
         this.folder = folder;
         network = null;
         clocks = null;
-        EnumSet.complementOf(EnumSet.of(Fault.Kind.KILL, Fault.Kind.PAUSE)).forEach(kind -> skipped.put(kind, "not asked for"));
+        EnumSet.complementOf(EnumSet.of(Fault.Kind.KILL, Fault.Kind.PAUSE)).forEach(kind -> skipped.put(kind, "not requested"));
     }
 
-    /** With nothing but processes, on its own network, disks and clock. */
+    /** Returns an environment with only process faults. Nodes use the host's network, disks and clock. */
     static Machine plain(Path folder) {
         return new Machine(folder);
     }
 
-    /** With disks for its nodes as well. */
+    /** Returns an environment with process faults and a separate disk for each node. */
     static Machine withDisks(Path folder) {
         var machine = new Machine(folder);
         machine.skipped.keySet().removeAll(DISKS);
@@ -89,14 +91,14 @@ final class Machine implements AutoCloseable {
         return possible;
     }
 
-    /** One for each node, on a network that can be cut if there is one. */
+    /** Returns an address for each node, on the partitionable network if there is one. */
     List<Node.Place> places(int count) {
         if (network == null) return FreePorts.find(count).stream().map(Node.Place::loopback).toList();
         return IntStream.range(0, count).mapToObj(network::place).toList();
     }
 
     Switchboard network() {
-        if (network == null) throw new IllegalStateException("no network that can be cut: " + skipped);
+        if (network == null) throw new IllegalStateException("network partitions are not supported: " + skipped);
         return network;
     }
 

@@ -9,20 +9,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node with what can be done to it.
+ * One node and its fault injection facilities.
  *
- * @param number its place on the network
- * @param disk   null: it lies on the machine's own, or keeps no data
- * @param clock  null: it reads the machine's own
+ * @param number the node's position on the test network
+ * @param disk its own disk, or null if it uses the host's disk or stores no data
+ * @param clock its own clock, or null if it uses the host's clock
  */
 record Member(int number, Node node, @Nullable Disk disk, @Nullable WallClock clock) implements AutoCloseable {
 
-    /** For faults, where many nodes share a machine and nobody is timed. */
+    /** JVM options for fault runs, in which many nodes share a machine and nothing is timed. */
     static final String SMALL_JVM = LynseProcess.SHORT_LIVED + " -Xmx192m";
-    /** Nothing beside what {@code bin/lynse} chooses for every server. */
+    /** No JVM options other than the defaults of {@code bin/lynse}. */
     static final String SERVER_JVM = "";
 
-    /** @param jvm its options */
+    /** Returns the environment variables for a node with the given JVM options and clock. */
     static Map<String, String> environment(String jvm, @Nullable WallClock clock) {
         Map<String, String> environment = new HashMap<>(Map.of("LYNSE_JAVA_OPTS", jvm));
         if (clock != null) environment.putAll(clock.environment());

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * One way in which a node goes away, and what clients may notice of it.
+ * A kind of node failure, with the longest service gap that clients may see.
  *
  * @see KillsRun
  */
@@ -36,17 +36,17 @@ enum Outage {
         this.gapMaxSeconds = gapMaxSeconds;
     }
 
-    /** The Raft leader is a primary, too. */
+    /** Returns the role of the failing node. Here, the Raft leader is also a primary. */
     Fault.Victim victim() {
         return victim;
     }
 
-    /** Of writes, reads and searches in the group that it befalls; in any group when it befalls a coordinator. */
+    /** Returns the allowed gap in writes, reads and searches. It applies to the affected group, or to every group if a coordinator fails. */
     double gapMaxSeconds() {
         return gapMaxSeconds;
     }
 
-    /** Whether the node needs a disk that can be frozen and filled. */
+    /** Returns whether the node needs a disk that can be frozen and filled. */
     boolean befallsDisk() {
         return this == STUCK_DISK || this == STUCK_RAFT_LEADER || this == FULL_DISK;
     }
@@ -55,12 +55,16 @@ enum Outage {
         return victim == Fault.Victim.LEADING_COORDINATOR || victim == Fault.Victim.STANDBY_COORDINATOR;
     }
 
-    /** Whether the clients go through the standby coordinator that time, counted from 0: every other time, unless only one is left to them. */
+    /** Returns whether the clients use the standby coordinator in a round, counted from 0. Rounds alternate, unless the outage leaves only one coordinator. */
     boolean goesByStandby(int time) {
         return befallsCoordinator() ? victim == Fault.Victim.LEADING_COORDINATOR : time % 2 == 1;
     }
 
-    /** @return whether it may befall the primary of a group. @param leads whether that is the Raft leader, too */
+    /**
+     * Returns whether a primary can be the victim of this outage.
+     *
+     * @param leads whether that primary is also the Raft leader
+     */
     boolean suits(boolean leads) {
         return leads == (victim == Fault.Victim.RAFT_LEADER);
     }
@@ -81,7 +85,7 @@ enum Outage {
             case STOPPED_PRIMARY, STOPPED_RAFT_LEADER -> victim.node().resume();
             case STUCK_DISK, STUCK_RAFT_LEADER -> victim.disk().thaw();
             case FULL_DISK -> victim.disk().empty();
-            case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> {} // the old primary follows by itself
+            case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> {} // the old primary becomes a replica automatically
             default -> victim.node().start().awaitReady();
         }
     }
@@ -94,7 +98,7 @@ enum Outage {
         return chosen().filter(Outage::befallsDisk).toList();
     }
 
-    /** By {@code -Dlynse.outages=KILLED_PRIMARY,STOPPED_PRIMARY}; all by default. */
+    /** Returns the outages selected with {@code -Dlynse.outages=KILLED_PRIMARY,STOPPED_PRIMARY}, or all by default. */
     private static Stream<Outage> chosen() {
         String names = System.getProperty("lynse.outages", "");
         return names.isEmpty() ? Stream.of(values()) : Stream.of(names.split(",")).map(Outage::valueOf);

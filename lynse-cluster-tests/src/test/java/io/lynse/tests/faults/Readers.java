@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One reader at each coordinator, which reads row after row until it is told to stop, and holds what it sees against the ledger. Every other read or so
- * is strong; of the others half may be answered by any member. These may come from a primary that was superseded unawares, or be confirmed by it
- * (docs/reads.md): an older row that they show is counted, and no problem.
+ * Runs one reader per coordinator. Each reads rows until it is closed, and checks them against the ledger. About half of the reads are strong, and half of the rest may be served by any member.
+ *
+ * <p>A read that is not strong can be served or confirmed by a deposed primary that has not yet learned of the new epoch (see docs/reads.md). A stale result of such a read is counted but is not a violation.
  */
 final class Readers implements AutoCloseable {
 
@@ -60,7 +60,11 @@ final class Readers implements AutoCloseable {
         }
     }
 
-    /** @param anywhere whether any member may answer, if it is not strong */
+    /**
+     * Reads one row and checks it.
+     *
+     * @param anywhere whether any member may serve the read, if it is not strong
+     */
     private void read(Api door, Reading reading, boolean strongly, boolean anywhere) {
         try {
             Map<String, Object> body = new HashMap<>(collection);
@@ -100,17 +104,17 @@ final class Readers implements AutoCloseable {
         return answered.get();
     }
 
-    /** Of those answered. */
+    /** Returns the number of successful strong reads. */
     long strong() {
         return strong.get();
     }
 
-    /** Of those answered, by any member. */
+    /** Returns the number of successful reads that any member was allowed to serve. */
     long spread() {
         return spread.get();
     }
 
-    /** Older rows than were acknowledged before, shown by reads that were not strong. */
+    /** Returns the number of stale results among the reads that were not strong. */
     long older() {
         return older.get();
     }

@@ -4,18 +4,22 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Commands of the machine that have no counterpart in Java: networks, file systems. */
+/** Runs system commands that Java has no API for, such as network and file system setup. */
 final class Shell {
 
     private Shell() {}
 
-    /** @throws IOException with what it printed, if it fails */
+    /**
+     * Runs a command and returns its output.
+     *
+     * @throws IOException if the command fails; the message includes its output
+     */
     static String run(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             int code = process.waitFor();
-            if (code != 0) throw new IOException(String.join(" ", command) + " gave " + code + ": " + printed.strip());
+            if (code != 0) throw new IOException(String.join(" ", command) + " exited with " + code + ": " + printed.strip());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
@@ -23,7 +27,7 @@ final class Shell {
         return printed;
     }
 
-    /** Words between blanks, none of which holds one. */
+    /** Runs a command whose arguments are separated by spaces. No argument may contain a space. */
     static String run(String command) throws IOException {
         return run(List.of(command.split(" ")));
     }

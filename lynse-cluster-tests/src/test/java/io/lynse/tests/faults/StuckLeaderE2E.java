@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A disk hangs under a primary that leads the metadata's owners, too: others take both offices over before it answers. */
+/** The disk hangs on a primary that is also the Raft leader. Other nodes must take over both roles while it is still stuck. */
 class StuckLeaderE2E {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -35,7 +35,7 @@ class StuckLeaderE2E {
         Disk.unmountBelow(Repository.root().resolve("lynse-cluster-tests/target/processes").resolve(name));
         Path folder = Repository.freshFolder(name);
         machine = Machine.withDisks(folder);
-        assumeThat(machine.possible()).as("faults that this machine can have: %s", machine.skipped()).contains(Fault.Kind.STUCK_DISK);
+        assumeThat(machine.possible()).as("faults that this machine supports; skipped: %s", machine.skipped()).contains(Fault.Kind.STUCK_DISK);
         Cluster cluster = Cluster.builder(folder).group("m0", "m1", "m2").metadataOwners("m0", "m1", "m2")
                 .environment(Member.environment(Member.SMALL_JVM, null))
                 .places(machine::places)
@@ -56,19 +56,19 @@ class StuckLeaderE2E {
     void othersTakeBothOfficesOver() throws IOException {
         await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> post("/create_database", Map.of("database_name", "db")) == 200
                 && post("/required_collection", Map.of("database_name", "db", "collection_name", "rows", "dim", 1)) == 200);
-        Member both = await("a primary that leads the owners").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(this::primaryThatLeadsOwners, member -> member != null);
+        Member both = await("a primary that is the Raft leader").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(this::primaryThatLeadsOwners, member -> member != null);
         both.disk().freeze();
         try {
-            await("writes go on elsewhere").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> write() == 200 && !primary().equals(both.node().uri()));
-            await("another one leads the owners").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class)
+            await("writes continue on a new primary").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> write() == 200 && !primary().equals(both.node().uri()));
+            await("a new Raft leader is elected").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class)
                     .until(this::ownersLeader, leader -> !leader.isEmpty() && !leader.equals(both.node().uri()));
         } finally {
             both.disk().thaw();
         }
-        await("the old one follows").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> activeReplicas().contains(both.node().uri()));
+        await("the old primary is an in-sync replica").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> activeReplicas().contains(both.node().uri()));
     }
 
-    /** Null: not yet, or not any more. */
+    /** Tries to make the Raft leader the primary. Returns that member, or null if the roles do not coincide. */
     private @Nullable Member primaryThatLeadsOwners() throws IOException {
         String leader = ownersLeader();
         boolean leads = activeReplicas().size() == 2 && post("/cluster/switchover", Map.of("group", "sg0", "to", leader)) == 200

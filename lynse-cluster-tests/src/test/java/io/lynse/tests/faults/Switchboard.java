@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A network namespace with one address for each node, all on one switch with this machine. Packets are dropped or refused at a node's own
- * door, in one direction or both. Needs root. The switch is a namespace too, so that no firewall of the machine has a say.
- */
+/** A test network with one network namespace and address per node, all bridged to the host. Packets are dropped or rejected in the node's own namespace, in one or both directions. The bridge also has its own namespace, so that the host's firewall does not interfere. Requires root. */
 final class Switchboard implements AutoCloseable {
 
     private static final int PORT = 7638;
@@ -32,7 +29,7 @@ final class Switchboard implements AutoCloseable {
             String subnet = "10.213." + i % 256;
             if (Shell.run("ip route show " + subnet + ".0/24").isBlank()) return subnet;
         }
-        throw new IOException("no free subnet below 10.213.0.0/16");
+        throw new IOException("no free subnet in 10.213.0.0/16");
     }
 
     static Switchboard open(int places) throws IOException {
@@ -95,7 +92,7 @@ final class Switchboard implements AutoCloseable {
         return words;
     }
 
-    /** Adds to what is cut at that place already. */
+    /** Adds a partition to those already in effect for a node. */
     void cut(int place, Cut cut) throws IOException {
         for (int other : cut.others()) rules(place, host(other), cut);
         if (cut.clients()) rules(place, subnet + "." + OUTSIDE, cut);
@@ -115,12 +112,12 @@ final class Switchboard implements AutoCloseable {
         Shell.run(command);
     }
 
-    /** Ends all cuts at that place. */
+    /** Removes all partitions of a node. */
     void heal(int place) throws IOException {
         Shell.run(within(place, "iptables", "-w", "-F"));
     }
 
-    /** What a run that was itself killed has left. */
+    /** Deletes the namespaces that a killed test run left behind. */
     private static void closeAbandoned() throws IOException {
         for (String line : Shell.run("ip netns list").lines().toList()) {
             String space = line.split(" ")[0];
@@ -130,7 +127,7 @@ final class Switchboard implements AutoCloseable {
         }
     }
 
-    /** The links go with the namespaces at their other ends. */
+    /** Deletes the namespaces, which also deletes their veth links. */
     @Override
     public void close() throws IOException {
         for (String space : spaces) Shell.run("ip netns del " + space);

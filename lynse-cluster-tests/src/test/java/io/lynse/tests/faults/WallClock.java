@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
-/** The wall clock of one node, which can be set while its process runs. Needs a C compiler. */
+/** A wall clock for one node that can be shifted while the node runs. Requires a C compiler. */
 final class WallClock {
 
     private static final String SOURCE = "/faults/wall_clock.c";
@@ -25,7 +25,7 @@ final class WallClock {
         this.offset = offset;
     }
 
-    /** @return the library that a process must load for it to have such a clock */
+    /** Compiles the library that a process must preload to use such a clock, and returns its path. */
     static Path compile(Path folder) throws IOException {
         Path source = folder.resolve("wall_clock.c");
         try (InputStream resource = Objects.requireNonNull(WallClock.class.getResourceAsStream(SOURCE))) {
@@ -46,10 +46,14 @@ final class WallClock {
         return Map.of("LD_PRELOAD", library.toString(), "WALL_CLOCK_OFFSET", offset.toString());
     }
 
-    /** @param ahead of the machine's clock, or behind it */
+    /**
+     * Shifts the clock.
+     *
+     * @param ahead the offset from the host's clock; may be negative
+     */
     void set(Duration ahead) throws IOException {
         ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(0, ahead.toSeconds());
-        // In place: processes have this very file mapped.
+        // Write in place, because running processes have the file memory-mapped.
         try (var file = FileChannel.open(offset, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(seconds, 0);
         }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
-/** A node's way to the others, on which a test may lose or alter what is sent to some of them. */
+/** Wraps a node's replication connections, so that a test can drop or modify the messages to selected members. */
 final class CuttablePeers implements Peers {
 
     private final Peers real;
@@ -25,7 +25,7 @@ final class CuttablePeers implements Peers {
         else cut.remove(uri);
     }
 
-    /** Another message goes to that member in place of each; identity: none does. */
+    /** Transforms every message to a member. Pass the identity function to stop. */
     void alter(String uri, UnaryOperator<MemberMessage> alteration) {
         altered.put(uri, alteration);
     }

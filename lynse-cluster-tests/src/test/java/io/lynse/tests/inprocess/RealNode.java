@@ -50,16 +50,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
-/** A shard node without its HTTP side: it keeps its port and its disk while it is stopped and started. */
+/** A shard node without the HTTP server. It keeps its port and data directory across restarts. */
 public final class RealNode implements AutoCloseable {
 
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    /** Between two comparisons of the members' rows: often, so that every test would notice members that differ. */
+    /** The interval between checksum comparisons. It is short, so that every test would detect divergence. */
     private static final Duration SUMS = Duration.ofSeconds(1);
 
     public final String uri;
-    public CatchUpSettings gives = CatchUpSettings.DEFAULT; // from the next start on, as are the keys
+    public CatchUpSettings gives = CatchUpSettings.DEFAULT; // like the keys, takes effect at the next start
     public ApiKeys keys = ApiKeys.NONE;
     private final int grpcPort;
     private final Path directory;
@@ -109,19 +109,19 @@ public final class RealNode implements AutoCloseable {
         running.engine.close();
     }
 
-    /** Stops as a whole node does whose group has no replica: first another owner of the metadata leads, then calls may end. */
+    /** Shuts down like a complete node without replicas: transfers the Raft leadership, then drains the calls in progress. */
     public void leave() {
         running().owner.leaveLead(Duration.ofSeconds(2));
         endServing(Duration.ofSeconds(5));
         stop();
     }
 
-    /** Closes its port, as a node does that is stopped, and lets calls go on for a while. Interrupted: it cuts them off. */
+    /** Closes the port, as in a graceful shutdown, and waits for the calls in progress. An interrupt cancels them. */
     public void endServing(Duration patience) {
         running().server.stop(patience);
     }
 
-    /** Whether nobody listens at its port. */
+    /** Returns whether connections to the node's port fail. */
     public boolean refuses() {
         try (var _ = new Socket(InetAddress.getLoopbackAddress(), grpcPort)) {
             return false;
@@ -134,12 +134,12 @@ public final class RealNode implements AutoCloseable {
         return directory;
     }
 
-    /** Of a node that is stopped. */
+    /** Copies the data directory of the stopped node. */
     public void saveTo(Path copy) {
         copy(directory, copy);
     }
 
-    /** Somebody puts an earlier copy of its directory in its place, while it is stopped. */
+    /** Replaces the data directory of the stopped node with an earlier copy. */
     public void restoreFrom(Path copy) {
         try {
             FileSystemUtils.deleteRecursively(directory);
@@ -166,7 +166,7 @@ public final class RealNode implements AutoCloseable {
     }
 
     private Parts running() {
-        return Objects.requireNonNull(parts, uri + " does not run");
+        return Objects.requireNonNull(parts, uri + " is not running");
     }
 
     public Engine engine() {
@@ -181,17 +181,17 @@ public final class RealNode implements AutoCloseable {
         return new MemberImage(uri, id());
     }
 
-    /** Loses what this node tells that one from now on. */
+    /** Starts or stops dropping this node's messages to another node. */
     public void cutTowards(RealNode other, boolean is) {
         running().peers.cut(other.uri, is);
     }
 
-    /** What is told to that one is another message from now on. */
+    /** Transforms this node's subsequent messages to another node. */
     public void alterTowards(RealNode other, UnaryOperator<MemberMessage> alteration) {
         running().peers.alter(other.uri, alteration);
     }
 
-    /** As an operator has a replica's copy rebuilt. */
+    /** Marks the replica for rebuild, as the operator command does. */
     public void giveUpCopy(Fence fence) {
         running().member.giveUpCopy(fence, Deadline.after(LONG));
     }
@@ -204,7 +204,7 @@ public final class RealNode implements AutoCloseable {
         return running().member.write(fence, entry, RequestMemory.unbounded(), Deadline.after(LONG));
     }
 
-    /** Waits until it may be read. */
+    /** Waits until the node may serve a read with this consistency. */
     public void read(Fence fence, Consistency consistency) {
         running().member.read(fence, consistency, Deadline.after(LONG));
     }

@@ -18,16 +18,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.springframework.util.FileSystemUtils;
 
-/** Shard nodes in this JVM, each with its port and its disk, that can be stopped and started again. */
+/** Shard nodes that run in this JVM and can be stopped and restarted. Each has its own port and data directory. */
 public final class ShardNodes implements AutoCloseable {
 
     private final Path folder;
     private final boolean http;
     private final List<NodeAddress> addresses = new ArrayList<>();
-    private final Map<Integer, Runnable> running = new TreeMap<>(); // with what stops each
+    private final Map<Integer, Runnable> running = new TreeMap<>(); // the action that stops each running node
     private volatile boolean closing;
 
-    /** Whole ones. */
+    /** Starts complete nodes, including HTTP. */
     public ShardNodes(Path folder, int count) {
         this(folder, count, true);
     }
@@ -39,7 +39,7 @@ public final class ShardNodes implements AutoCloseable {
         for (int i = 0; i < count; i++) start(i);
     }
 
-    /** Without HTTP and Spring, which are most of what a start costs: for groups without replicas, and tests that ask by gRPC alone. */
+    /** Starts nodes without HTTP and Spring, which account for most of the startup time. They suit groups without replicas and tests that use only gRPC. */
     public static ShardNodes withoutHttp(Path folder, int count) {
         return new ShardNodes(folder, count, false);
     }
@@ -52,7 +52,7 @@ public final class ShardNodes implements AutoCloseable {
         running.put(node, http ? startWhole(node, Map.of()) : startWithoutHttp(node));
     }
 
-    /** A whole one. @param settings beside the usual ones */
+    /** Starts a complete node with additional settings. */
     public void start(int node, Map<String, ?> settings) {
         running.put(node, startWhole(node, settings));
     }
@@ -64,7 +64,7 @@ public final class ShardNodes implements AutoCloseable {
         return Server.node(directory(node), "127.0.0.1", port, all)::close;
     }
 
-    /** @return ends it: while others go on, it lets one of them lead the metadata first */
+    /** Starts a node and returns the action that stops it. If other nodes keep running, the action first transfers the Raft leadership. */
     private Runnable startWithoutHttp(int node) {
         var metadata = new OwnerCalls(NodeChannels.bearing(null, Tls.NONE));
         var started = new RealNode(directory(node), addresses.get(node).httpPort(), metadata, UnaryOperator.identity());
@@ -81,12 +81,12 @@ public final class ShardNodes implements AutoCloseable {
         if (stop != null) stop.run();
     }
 
-    /** A node's disk is lost while it is down. */
+    /** Deletes the data of a stopped node. */
     public void wipe(int node) throws IOException {
         FileSystemUtils.deleteRecursively(directory(node));
     }
 
-    /** What a node that is down keeps of the cluster's metadata. */
+    /** Returns the directory in which a node stores the cluster metadata. */
     public Path metadata(int node) {
         return directory(node).resolve("metadata");
     }
@@ -102,7 +102,7 @@ public final class ShardNodes implements AutoCloseable {
         running.clear();
     }
 
-    /** Each Raft server takes up to a second to close. */
+    /** Stops the nodes in parallel, because each Raft server takes up to a second to close. */
     private static void inParallel(Collection<Runnable> stops) {
         CompletableFuture.allOf(stops.stream().map(stop -> CompletableFuture.runAsync(stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
     }

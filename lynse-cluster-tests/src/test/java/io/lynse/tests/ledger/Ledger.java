@@ -14,15 +14,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients were told of each row: the last version acknowledged, and a later one whose outcome is in doubt. What is in
- * neither was refused or never sent, and must not be there. Thread-safe as long as each row is written by one thread; any may read it.
+ * Records the write results that clients received. For each row it keeps the last acknowledged version, and possibly a later version with an unknown outcome. Any other version was rejected or never sent, and must not be stored.
+ *
+ * <p>Thread-safe as long as each row is written by only one thread. Any thread may read.
  */
 public final class Ledger {
 
     private final Map<RowId, Account> accounts = new ConcurrentHashMap<>();
     private final List<RowId> known = new ArrayList<>(); // guarded by itself
 
-    /** @param inDoubt sent after {@code acknowledged} and not answered: stored or not, either is right */
+    /**
+     * The expected state of one row.
+     *
+     * @param inDoubt a version that was sent after {@code acknowledged} and got no response; it may or may not be stored
+     */
     private record Account(@Nullable Version acknowledged, @Nullable Version inDoubt) {
 
         static final Account EMPTY = new Account(null, null);
@@ -44,12 +49,12 @@ public final class Ledger {
         change(version, _ -> new Account(version, null));
     }
 
-    /** Sent, and not answered yet or ever. */
+    /** Records a version that was sent and has no response so far. */
     public void inDoubt(Version version) {
         change(version, account -> new Account(account.acknowledged(), version));
     }
 
-    /** Leaves what was acknowledged before; a row that never had another version must not be there at all. */
+    /** Records a rejected version. The previously acknowledged version remains; if there is none, the row must not exist. */
     public void refused(Version version) {
         change(version, account -> version.equals(account.inDoubt()) ? new Account(account.acknowledged(), null) : account);
     }
@@ -69,12 +74,16 @@ public final class Ledger {
         return accounts.values().stream().filter(account -> !account.allowsAbsence()).count();
     }
 
-    // ---- reads while rows are written
+    // ---- reads concurrent with writes
 
-    /** A read of one row that is under way. @param least number of the version that was acknowledged when it began; 0: none */
+    /**
+     * A read of one row that is in progress.
+     *
+     * @param least the version number that was acknowledged when the read began, or 0 if there was none
+     */
     public record Reading(RowId id, int least) {}
 
-    /** Begins to read any row. Empty: none was sent yet. */
+    /** Begins a read of a random row. Returns empty if no row has been sent yet. */
     public Optional<Reading> begin(Random random) {
         RowId id;
         synchronized (known) {
@@ -85,8 +94,9 @@ public final class Ledger {
     }
 
     /**
-     * Judges what a read showed. A version in doubt that was shown is committed, and counts as acknowledged from then on.
-     * @param row null: there was none. Whether it is deleted is not looked at: reads by id show deleted rows too
+     * Checks the result of a read. An in-doubt version that a read returns is committed, so it counts as acknowledged from then on.
+     *
+     * @param row the row, or null if it was not found. Its tombstone is ignored, because reads by id also return deleted rows
      */
     public Optional<LedgerProblem> end(Reading reading, @Nullable ObservedRow row) {
         RowId id = reading.id();
@@ -95,7 +105,7 @@ public final class Ledger {
                 before.inDoubt() != null && found == before.inDoubt().number() && !before.inDoubt().deleted() ? new Account(before.inDoubt(), null) : before);
         if (account == null || found > newest(account)) return Optional.of(new LedgerProblem(Kind.PHANTOM, id, "was read as " + found + ", expected " + account));
         if (row != null && row.damage().isPresent()) return Optional.of(new LedgerProblem(Kind.DAMAGED, id, row.damage().orElseThrow()));
-        if (found < reading.least()) return Optional.of(new LedgerProblem(Kind.OLD_READ, id, "was read as " + found + ", " + reading.least() + " was acknowledged before"));
+        if (found < reading.least()) return Optional.of(new LedgerProblem(Kind.OLD_READ, id, "was read as " + found + ", but version " + reading.least() + " was already acknowledged"));
         return Optional.empty();
     }
 
@@ -103,21 +113,21 @@ public final class Ledger {
         return account.inDoubt() == null ? account.least() : Math.max(account.least(), account.inDoubt().number());
     }
 
-    // ---- what is stored when nothing is written
+    // ---- final state, with no writes in progress
 
-    /** Later runs go on from what the last one left: what was in doubt is settled by what was found. */
+    /** Resolves the in-doubt versions with the rows that were found, so that a later run can continue from this state. */
     public void settle(List<ObservedRow> found) {
         Map<RowId, Version> present = new ConcurrentHashMap<>();
         found.forEach(row -> present.put(row.id(), row.version()));
         accounts.replaceAll((id, account) -> new Account(present.get(id), null));
     }
 
-    /** @return the broken promises; none: everything stored is as the clients were told */
+    /** Returns the violations, or an empty list if the stored rows match the results that clients received. */
     public List<LedgerProblem> problems(List<ObservedRow> found) {
         var problems = new ArrayList<LedgerProblem>();
         Set<RowId> seen = new HashSet<>();
         for (ObservedRow row : found) {
-            if (!seen.add(row.id())) problems.add(new LedgerProblem(Kind.TWICE, row.id(), "is there twice"));
+            if (!seen.add(row.id())) problems.add(new LedgerProblem(Kind.TWICE, row.id(), "is stored twice"));
             judge(row).ifPresent(problems::add);
         }
         accounts.forEach((id, account) -> {
@@ -129,7 +139,7 @@ public final class Ledger {
     private Optional<LedgerProblem> judge(ObservedRow row) {
         Account account = accounts.get(row.id());
         if (account == null || account.acknowledged() == null && account.inDoubt() == null) {
-            return Optional.of(new LedgerProblem(Kind.PHANTOM, row.id(), "is there although it was refused or never sent"));
+            return Optional.of(new LedgerProblem(Kind.PHANTOM, row.id(), "is stored although it was rejected or never sent"));
         }
         if (!account.allows(row.version())) {
             return Optional.of(new LedgerProblem(wrong(row.version(), account.acknowledged()), row.id(), "is stored as " + row.version() + ", expected " + account));

@@ -2,21 +2,21 @@ package io.lynse.tests.ledger;
 
 import io.lynse.model.RowId;
 
-/** One broken promise. */
+/** One violation of a guarantee. */
 public record LedgerProblem(Kind kind, RowId id, String what) {
 
     public enum Kind {
-        /** Acknowledged, or shown to a reader, and not there, or there as it was before. */
+        /** A version that was acknowledged or returned by a read is missing, or an older version is stored. */
         LOST,
-        /** There although it was refused or never sent. */
+        /** A version is stored although it was rejected or never sent. */
         PHANTOM,
-        /** Deleted, and there as if it were not. */
+        /** A deleted row is live again. */
         RESURRECTED,
-        /** There more than once. */
+        /** A row is stored more than once. */
         TWICE,
-        /** There, with a vector or fields that nobody sent. */
+        /** A row has a vector or fields that were never sent. */
         DAMAGED,
-        /** A read showed it as it was before a write that was acknowledged before the read began. */
+        /** A read missed a write that was acknowledged before the read began. */
         OLD_READ
     }
 

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A check that finds nothing is worth something only if it finds what is wrong: each case is a promise broken on purpose. */
+/** Tests the checker itself by violating each guarantee on purpose. */
 class LedgerTest {
 
     private static final Version ONE = Version.first(RowId.of(1));
@@ -47,7 +47,7 @@ class LedgerTest {
     void findsARowThatWasRefused() {
         ledger.refused(ONE);
 
-        assertThat(ledger.problems(List.of(stored(ONE)))).singleElement().asString().contains("refused or never sent");
+        assertThat(ledger.problems(List.of(stored(ONE)))).singleElement().asString().contains("rejected or never sent");
         assertThat(ledger.problems(List.of())).isEmpty();
     }
 

@@ -13,8 +13,10 @@ import tools.jackson.databind.JsonNode;
 public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean deleted) {
 
     /**
-     * @param triple  {@code [vectors, ids, fields]} as {@code /head} answers
-     * @param deleted ids as {@code /list_deleted_ids} answers
+     * Parses rows from API responses.
+     *
+     * @param triple {@code [vectors, ids, fields]}, as returned by {@code /head}
+     * @param deleted the ids returned by {@code /list_deleted_ids}
      */
     public static List<ObservedRow> of(JsonNode triple, JsonNode deleted) {
         Set<RowId> tombstones = new HashSet<>();
@@ -27,7 +29,7 @@ public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean de
         return rows;
     }
 
-    /** An id as requests carry it. */
+    /** Returns an id as a JSON value for a request. */
     public static Object json(RowId id) {
         return switch (id) {
             case RowId.IntId(long value) -> value;
@@ -39,12 +41,12 @@ public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean de
         return json.isString() ? RowId.of(json.stringValue()) : RowId.of(json.longValue());
     }
 
-    /** The version that the row says it is. */
+    /** Returns the version that the row's fields claim. */
     Version version() {
         return new Version(id, fields.path("version").asInt(0), deleted);
     }
 
-    /** What is stored but is not what that version holds. */
+    /** Describes how the row differs from the content of its version, if it does. */
     Optional<String> damage() {
         JsonNode wanted = Api.JSON.valueToTree(version().fields());
         if (!fields.equals(Api.JSON.readTree(Api.JSON.writeValueAsString(wanted)))) return Optional.of("fields " + fields + ", expected " + wanted);

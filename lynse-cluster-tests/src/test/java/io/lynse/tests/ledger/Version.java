@@ -7,10 +7,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of one row. Vector and fields follow from id and number alone, so that a stored row can be checked to the
- * last bit without keeping what was sent.
+ * One version of one row. Its vector and fields are derived from the id and the version number, so a stored row can be verified exactly without keeping what was sent.
  *
- * @param number from 1, raised at each write of the row
+ * @param number starts at 1 and increases with each write of the row
  */
 public record Version(RowId id, int number, boolean deleted) {
 

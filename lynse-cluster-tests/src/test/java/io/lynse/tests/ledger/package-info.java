@@ -1,4 +1,4 @@
-/** What a client was told about its writes, and whether what is stored agrees. */
+/** Records the write results that clients received, and checks the stored rows against them. */
 @NullMarked
 package io.lynse.tests.ledger;
 

@@ -2,10 +2,10 @@ package io.lynse.tests.linearizability;
 
 import io.lynse.metadata.Command;
 
-/** What a client asks of the cluster's metadata. */
+/** A client's call to the cluster metadata. */
 sealed interface Call {
 
-    /** Everything, confirmed by a majority of the owners. */
+    /** Reads the whole state, confirmed by a quorum. */
     record Read() implements Call {}
 
     record Propose(Command command) implements Call {}

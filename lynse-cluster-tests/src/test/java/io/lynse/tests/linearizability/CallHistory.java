@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What clients saw, and how it began. */
+/** The initial state and the operations that clients observed. */
 record CallHistory(Whole before, List<Operation<Call, CallResult>> operations) {
 
     CallHistory {
@@ -17,8 +17,9 @@ record CallHistory(Whole before, List<Operation<Call, CallResult>> operations) {
     }
 
     /**
-     * Of each object by itself, which is as good as of all together (Herlihy and Wing, 1990) but for reads, which see all at once: see {@link #tornReads}.
-     * @return the first verdict that is not good
+     * Checks each object separately, which is sufficient because linearizability is local (Herlihy and Wing, 1990). Reads cover all objects at once, so {@link #tornReads} checks them in addition.
+     *
+     * @return the first verdict that is not linearizable, if there is one
      */
     Verdict<Call, CallResult> check() {
         Verdict<Call, CallResult> verdict = Checker.check(new ControlModel(before.control()), about(propose -> Whole.counterOf(propose.command()).isEmpty(), Whole::control));
@@ -31,7 +32,7 @@ record CallHistory(Whole before, List<Operation<Call, CallResult>> operations) {
         return verdict;
     }
 
-    /** What was asked of one object, reads of everything among it. */
+    /** Returns the operations on one object, including that object's part of every read. */
     private List<Operation<Call, CallResult>> about(Predicate<Call.Propose> concerns, Function<Whole, Object> part) {
         var found = new ArrayList<Operation<Call, CallResult>>();
         for (Operation<Call, CallResult> operation : operations) {
@@ -47,7 +48,7 @@ record CallHistory(Whole before, List<Operation<Call, CallResult>> operations) {
         return found;
     }
 
-    /** Two reads of which each saw something newer than the other, though each should have seen everything at one moment; empty: there are none. */
+    /** Returns two reads that each saw something newer than the other, if there are any. Such reads cannot both be atomic snapshots. */
     Optional<List<Whole>> tornReads() {
         var seen = new ArrayList<Whole>();
         for (Operation<Call, CallResult> operation : operations) {

@@ -1,15 +1,19 @@
 package io.lynse.tests.linearizability;
 
-/** What a client learned. */
+/** The result of a call, as the client sees it. */
 sealed interface CallResult {
 
-    /** @param state of what was read */
+    /** A read returned this state. */
     record Saw(Object state) implements CallResult {}
 
-    /** @param to the lease; the id of the collection; the first of the ids; the dimension; the name of the database */
+    /**
+     * A command changed the state.
+     *
+     * @param to the new lease, collection id, first allocated id, dimension or database name, depending on the command
+     */
     record Changed(Object to) implements CallResult {}
 
-    /** It was so already. */
+    /** A command was accepted but had no effect. */
     record Unchanged() implements CallResult {}
 
     record Refused() implements CallResult {}

@@ -11,13 +11,10 @@ import io.lynse.tests.linearizability.CallResult.Saw;
 import java.util.List;
 import java.util.Random;
 
-/**
- * One client's choice of calls, by a seed and by what it learned so far. What it knows is often old by the time it acts on it, as it is for a
- * coordinator that was paused: then it must be refused.
- */
+/** Generates one client's calls from a seed and from the results so far. The client's knowledge is often stale when it acts, like that of a paused coordinator, and such calls must be rejected. */
 final class Caller {
 
-    /** So many that a sum of some blocks is that of no others: an id tells which came before. */
+    /** Large enough that sums of block sizes are practically unique, so an id reveals which allocations preceded it. */
     private static final int BLOCK_MAX = 1 << 20;
 
     private static final int NAMES = 2;

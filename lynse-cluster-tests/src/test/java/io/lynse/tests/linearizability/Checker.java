@@ -11,34 +11,33 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a history is linearizable: whether some order of its calls, in which none comes before one that was answered before it began, gives
- * every call the answer it got.
+ * Checks whether a history is linearizable: whether some sequential order of its calls respects real time and gives every call the result that it got.
  *
- * <p>The search is that of Wing and Gong (Testing and Verifying Concurrent Objects, 1993) with Lowe's memory of what was tried (Testing for
- * Linearizability, 2017), as in Porcupine and Knossos: calls are put into the order one by one, the last choice is taken back where none fits, and
- * no pair of (calls in the order, state) is gone on from twice.
+ * <p>The search is that of Wing and Gong (Testing and Verifying Concurrent Objects, 1993) with Lowe's memoization (Testing for Linearizability, 2017), as in Porcupine and Knossos. It appends calls to the order one at a time, backtracks when none fits, and never explores the same pair of ordered calls and state twice.
  *
- * <p>A call whose outcome is unknown may be put into the order at any place after it began, or nowhere. It is tried after those that were
- * answered, and only where it changes the state: elsewhere it explains nothing.
+ * <p>A call with an unknown outcome can take effect at any point after its invocation, or never. It is tried after the completed calls, and only where it changes the state, because elsewhere it explains nothing.
  *
- * <p>The worst case is exponential in the calls under way at one time and in the unknown ones. A budget bounds it, and a history that uses it up
- * is not taken for a good one.
+ * <p>The worst case is exponential in the number of concurrent and unknown calls. The search has a budget, and a history that exhausts it is reported as undecided.
  */
 final class Checker<S, C, A> {
 
-    /** Of a few hundred bytes each, for histories of a thousand calls. */
+    /** The search budget. A configuration takes a few hundred bytes for a history of a thousand calls. */
     private static final int CONFIGURATIONS_MAX = 2_000_000;
 
     sealed interface Verdict<C, A> {
 
-        /** @param order of all calls that took effect, as far as answers tell */
+        /**
+         * The history is linearizable.
+         *
+         * @param order a valid order of the calls that are known to have taken effect
+         */
         record Linearizable<C, A>(List<Operation<C, A>> order) implements Verdict<C, A> {}
 
         /**
-         * There is no such order.
+         * No valid order exists.
          *
-         * @param longest what could be put into an order
-         * @param stuck   the call that has to follow and cannot, with the answer it got
+         * @param longest the longest valid prefix that was found
+         * @param stuck the call that must come next but does not fit, with its result
          */
         record Violation<C, A>(List<Operation<C, A>> longest, Operation<C, A> stuck) implements Verdict<C, A> {}
 
@@ -47,7 +46,7 @@ final class Checker<S, C, A> {
 
     private record Configuration<S>(BitSet ordered, S state) {}
 
-    /** A place in the order: the state there, and which calls may come next. */
+    /** One position in the order: the state at that point, and the calls that may come next. */
     private static final class Place<S> {
         final S state;
         final int[] candidates;
@@ -64,11 +63,11 @@ final class Checker<S, C, A> {
     }
 
     private final Model<S, C, A> model;
-    private final List<Operation<C, A>> history; // by the time they began
+    private final List<Operation<C, A>> history; // sorted by invocation time
     private final List<Place<S>> places = new ArrayList<>();
     private final BitSet ordered = new BitSet();
     private final Set<Configuration<S>> tried = new HashSet<>();
-    private int left; // answered calls that are not in the order yet
+    private int left; // completed calls that are not yet in the order
 
     private Checker(Model<S, C, A> model, List<Operation<C, A>> history) {
         this.model = model;
@@ -106,7 +105,7 @@ final class Checker<S, C, A> {
         return new Verdict.Linearizable<>(order());
     }
 
-    /** @return null if the call cannot be next */
+    /** Returns the state after the call, or null if the call cannot come next. */
     private @Nullable S after(S state, Operation<C, A> operation) {
         Model.Step<S, A> step = model.apply(state, operation.call());
         boolean fits = switch (operation.outcome()) {
@@ -126,7 +125,7 @@ final class Checker<S, C, A> {
         if (isAnswered(history.get(call))) left++;
     }
 
-    /** The calls outside the order that began before any other of them was answered; those with an answer first. */
+    /** Returns the unordered calls that were invoked before any other unordered call returned. Completed calls come first. */
     private int[] candidates() {
         long horizon = Long.MAX_VALUE;
         var begun = IntStream.builder();

@@ -61,12 +61,12 @@ class CheckerTest {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, seed % 2 == 0 ? 0 : 0.1);
             Optional<List<Operation<Call, CallResult>>> wrong = mutation.apply(history, new Random(seed));
-            assertThat(wrong).as("a place for it, seed %d", seed).isPresent();
+            assertThat(wrong).as("the mutation applies, seed %d", seed).isPresent();
             assertThat(new CallHistory(history.before(), wrong.orElseThrow()).check()).as("seed %d", seed).isInstanceOf(Verdict.Violation.class);
         }
     }
 
-    /** A client that asks again for what it does not know the outcome of: the first call may be the one that took the lease. */
+    /** A client retries a call with an unknown outcome. The first attempt may be the one that acquired the lease. */
     @Test
     void aWrongAnswerThatAnUnknownCallExplainsIsNotMade() {
         var holder = new LeaseImage.Holder("client", "1");
@@ -97,7 +97,7 @@ class CheckerTest {
         }
     }
 
-    /** Against all orders, one after the other, of a few calls with any answers. */
+    /** Compares the checker with a brute-force search, on short histories with random results. */
     @Test
     void agreesWithTryingEveryOrder() {
         var before = new Counter(0, 0);
@@ -151,7 +151,7 @@ class CheckerTest {
         return false;
     }
 
-    /** The models were written anew; here they are held against the code that the owners run. */
+    /** The models are written independently of the production code. This test checks that the two agree. */
     @Test
     void theModelsDecideAsTheMetadataDoes() {
         for (long seed = 1; seed <= HISTORIES; seed++) {

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The lease and the names that it fences: one object, because whether a name may change hangs on the lease.
+ * The lease and the database and collection names. They form one object, because the lease fences changes to the names.
  *
- * @param collections    their ids by name
- * @param nextCollection the id that the next one gets
+ * @param collections collection ids by name
+ * @param nextCollection the id of the next collection
  */
 record Control(LeaseImage lease, SortedSet<String> databases, SortedMap<String, Long> collections, long nextCollection) {
 

@@ -5,7 +5,7 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.CollectionName;
 
-/** How lease and names change, told anew: the checker must not believe the code that it checks. */
+/** Sequential model of the lease and the names. It is written independently, because the checker must not rely on the code under test. */
 record ControlModel(Control initial) implements Model<Control, Call, CallResult> {
 
     @Override
@@ -42,7 +42,7 @@ record ControlModel(Control initial) implements Model<Control, Call, CallResult>
                 Long id = state.collections().get(name.toString());
                 yield id == null ? new Step<>(state, CallResult.UNCHANGED) : new Step<>(state.withoutCollection(name.toString()), new CallResult.Changed(id));
             }
-            default -> throw new IllegalArgumentException("no client asks for it: " + command);
+            default -> throw new IllegalArgumentException("unexpected command: " + command);
         };
     }
 

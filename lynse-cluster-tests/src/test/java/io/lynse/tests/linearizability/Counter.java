@@ -1,9 +1,9 @@
 package io.lynse.tests.linearizability;
 
 /**
- * What a collection's writers ask the metadata for.
+ * The metadata that the writers of one collection change.
  *
- * @param nextId    the first integer id that nobody has been given
- * @param dimension 0: not fixed yet
+ * @param nextId the first integer id that has not been allocated
+ * @param dimension the dimension, or 0 if it is not fixed yet
  */
 record Counter(long nextId, int dimension) {}

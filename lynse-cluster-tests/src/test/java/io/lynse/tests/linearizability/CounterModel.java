@@ -3,7 +3,7 @@ package io.lynse.tests.linearizability;
 import io.lynse.metadata.Command;
 import io.lynse.model.CollectionId;
 
-/** How the ids and the dimension of one collection are given out. */
+/** Sequential model of id allocation and of fixing the dimension, for one collection. */
 record CounterModel(Counter initial) implements Model<Counter, Call, CallResult> {
 
     @Override
@@ -18,7 +18,7 @@ record CounterModel(Counter initial) implements Model<Counter, Call, CallResult>
                 if (state.dimension() == wanted) yield new Step<>(state, CallResult.UNCHANGED);
                 yield state.dimension() == 0 ? new Step<>(new Counter(state.nextId(), wanted), new CallResult.Changed(wanted)) : new Step<>(state, CallResult.REFUSED);
             }
-            case Call.Propose(Command other) -> throw new IllegalArgumentException("no client asks for it: " + other);
+            case Call.Propose(Command other) -> throw new IllegalArgumentException("unexpected command: " + other);
         };
     }
 }

@@ -3,10 +3,10 @@ package io.lynse.tests.linearizability;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which links of an owner are cut. */
+/** Which links of a metadata owner a partition breaks. */
 enum CutShape {
 
-    /** It reaches no other owner, nor they it. Clients still reach it, and must not be told what is old. */
+    /** The owner is isolated from the other owners. Clients can still reach it, and must not get stale results. */
     FROM_OWNERS {
         @Override
         List<Link> links(ProxyNetwork network, int owner, int other) {
@@ -21,7 +21,7 @@ enum CutShape {
         }
     },
 
-    /** It may call the others, and gets their answers, but cannot be called. */
+    /** The owner can call the others and get responses, but cannot be called. */
     INWARD {
         @Override
         List<Link> links(ProxyNetwork network, int owner, int other) {
@@ -29,7 +29,7 @@ enum CutShape {
         }
     },
 
-    /** It is called, and answers, but cannot call. */
+    /** The owner can be called and can respond, but cannot call the others. */
     OUTWARD {
         @Override
         List<Link> links(ProxyNetwork network, int owner, int other) {
@@ -37,7 +37,7 @@ enum CutShape {
         }
     },
 
-    /** Two owners do not reach each other; the third reaches both. */
+    /** Two owners cannot reach each other, but the third can reach both. */
     FROM_ONE {
         @Override
         List<Link> links(ProxyNetwork network, int owner, int other) {
@@ -45,7 +45,11 @@ enum CutShape {
         }
     };
 
-    /** @param other another owner */
+    /**
+     * Returns the links to break.
+     *
+     * @param other another owner, used by {@link #FROM_ONE}
+     */
     abstract List<Link> links(ProxyNetwork network, int owner, int other);
 
     private static List<Link> both(List<Link> some, List<Link> more) {

@@ -11,13 +11,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 
-/** By which clients reach the metadata. Safe for use by several. */
+/** A way for clients to call the metadata. Thread-safe. */
 interface Door {
 
-    /** @throws LynseException as the product's own clients are told */
+    /**
+     * Executes a call.
+     *
+     * @throws LynseException with the same errors that production clients get
+     */
     CallResult ask(Call call);
 
-    /** A coordinator's: it asks one owner after the other until one has answered. */
+    /** Returns the endpoint that a coordinator uses, which tries the owners in turn until one responds. */
     static Door coordinator(OwnersAuthority authority) {
         return call -> switch (call) {
             case Call.Read _ -> saw(authority.confirmed(Deadline.after(PATIENCE)));
@@ -31,10 +35,7 @@ interface Door {
         return new CallResult.Saw(Whole.of(image));
     }
 
-    /**
-     * Any owner, once; at times the same proposal at another one after that, whatever came of the first. So nobody is spared for having been slow
-     * before, as a coordinator would spare it.
-     */
+    /** Returns an endpoint that calls one random owner. After an unknown outcome, it sometimes retries the same proposal at a random owner. Unlike a coordinator, it does not avoid owners that were slow before. */
     static Door anyOwner(List<OwnerClient> owners, byte[] proposer, Random random) {
         return new Door() {
             private long proposals;
@@ -56,7 +57,7 @@ interface Door {
                 }
             }
 
-            /** What is unknown stays so, unless it is decided now. */
+            /** Retries a proposal. The outcome stays unknown unless the retry gets a definite result. */
             private CallResult again(Call.Propose propose, OwnerClient.ProposalId id, LynseException first) {
                 try {
                     return Whole.answer(any().propose(id, propose.command(), soon()).records());

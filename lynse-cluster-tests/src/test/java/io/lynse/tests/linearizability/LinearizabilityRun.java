@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clients of three owners see one order of all calls, whatever is killed, paused or cut off. {@code -Dlynse.seeds=N} runs N seeds from
- * {@code -Dlynse.seed=S} on. A seed fixes the calls and the faults, not what the machine makes of them: the same seed may pass the next time, so what
- * was seen stays in {@code target/processes/linearizability-SEED}.
+ * Checks that the metadata of three owners stays linearizable while owners are killed, paused and partitioned. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}.
+ *
+ * <p>A seed determines the calls and the faults but not the timing, so a failing seed may pass the next time. The history is therefore kept in {@code target/processes/linearizability-SEED}.
  */
 class LinearizabilityRun {
 
@@ -35,7 +35,7 @@ class LinearizabilityRun {
         assertThat(passed).isEqualTo(SEEDS);
     }
 
-    /** @return null: there is none */
+    /** Runs one seed. Returns a description of the failure, or null if it passed. */
     private static @Nullable String trouble(long seed) throws IOException, InterruptedException {
         Path folder = Repository.freshFolder("linearizability-" + seed);
         long begun = System.nanoTime();
@@ -55,21 +55,21 @@ class LinearizabilityRun {
 
     private static @Nullable String judge(CallHistory history, Path folder) throws IOException {
         return switch (history.check()) {
-            case Verdict.Linearizable _ -> history.tornReads().map(reads -> "reads that saw more than one moment: " + reads).orElse(null);
+            case Verdict.Linearizable _ -> history.tornReads().map(reads -> "torn reads: " + reads).orElse(null);
             case Verdict.Undecided(int configurations) -> "undecided after " + configurations + " configurations";
             case Verdict.Violation<Call, CallResult>(var longest, var stuck) -> {
                 Path file = folder.resolve("violation.txt");
                 Files.write(file, Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck)).map(Object::toString).toList());
-                yield "no order explains what clients saw, see " + file;
+                yield "the history is not linearizable; see " + file;
             }
         };
     }
 
-    /** A history in which wrong answers would not be noticed proves nothing. */
+    /** Checks that the checker rejects mutations of this history. Otherwise, passing would prove nothing. */
     private static @Nullable String unnoticed(CallHistory history, long seed) {
         for (Mutation mutation : Mutation.values()) {
             Optional<CallHistory> wrong = mutation.apply(history, new Random(seed)).map(operations -> new CallHistory(history.before(), operations));
-            if (wrong.isPresent() && wrong.get().check() instanceof Verdict.Linearizable) return "a history made wrong is taken for a good one: " + mutation;
+            if (wrong.isPresent() && wrong.get().check() instanceof Verdict.Linearizable) return "the checker accepted a mutated history: " + mutation;
         }
         return null;
     }

@@ -31,12 +31,14 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three owners, two coordinators and a client that goes to any owner, and a plan of faults: one seed. */
+/** The run of one seed: three owners, a schedule of faults, and clients that go through two coordinators or directly to any owner. */
 final class LinearizabilityTrial implements AutoCloseable {
 
     /**
-     * @param faults what was done, line by line
-     * @param denied calls that were answered by "not done"
+     * The result of a run.
+     *
+     * @param faults the fault history
+     * @param denied the calls that were reported as not executed
      */
     record Record(CallHistory history, List<String> faults, List<String> denied) {
 
@@ -44,7 +46,7 @@ final class LinearizabilityTrial implements AutoCloseable {
             return Stream.of(
                     faults.stream(),
                     history.operations().stream().sorted(Comparator.comparingLong(Operation::invoked)).map(Operation::toString),
-                    denied.stream().map(each -> "not done: " + each)).flatMap(lines -> lines).toList();
+                    denied.stream().map(each -> "not executed: " + each)).flatMap(lines -> lines).toList();
         }
 
         String summary() {
@@ -52,7 +54,7 @@ final class LinearizabilityTrial implements AutoCloseable {
             long reads = operations.stream().filter(operation -> operation.call() instanceof Call.Read).count();
             long unknown = operations.stream().filter(operation -> operation.outcome() instanceof Outcome.Unknown).count();
             long refused = operations.stream().filter(operation -> operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult.Refused _, _)).count();
-            return "%d calls, of these %d reads, %d refused, %d unknown; %d more not done; %d faults"
+            return "%d calls (%d reads, %d rejected, %d unknown); %d more not executed; %d faults"
                     .formatted(operations.size(), reads, refused, unknown, denied.size(), FAULTS_OF_EACH_KIND * OwnerFault.Kind.values().length);
         }
     }
@@ -61,7 +63,7 @@ final class LinearizabilityTrial implements AutoCloseable {
     private static final int COORDINATORS = 2;
     private static final int CLIENTS_EACH = 2;
     private static final int COUNTERS = 3;
-    private static final int FAULTS_OF_EACH_KIND = Integer.getInteger("lynse.faults", 3); // kills, pauses and cuts
+    private static final int FAULTS_OF_EACH_KIND = Integer.getInteger("lynse.faults", 3); // kills, pauses and partitions
     private static final int ANSWERS_LEAST = 200;
 
     private final Random random;
@@ -80,7 +82,11 @@ final class LinearizabilityTrial implements AutoCloseable {
         this.addresses = IntStream.range(0, OwnerProcesses.COUNT).mapToObj(owner -> new NodeAddress(ProxyNetwork.name(owner), network.httpPort(owner))).toList();
     }
 
-    /** @param folder for the owners' disks and logs */
+    /**
+     * Runs one seed.
+     *
+     * @param folder the directory for the owners' data and logs
+     */
     static Record run(long seed, Path folder) throws IOException, InterruptedException {
         try (var trial = new LinearizabilityTrial(seed, folder)) {
             return trial.run();
@@ -103,7 +109,7 @@ final class LinearizabilityTrial implements AutoCloseable {
             all.forEach(RecordingClient::enough);
             for (Future<?> each : running) each.get();
         } catch (ExecutionException failed) {
-            throw new IllegalStateException("a client was told what it should never be told", failed);
+            throw new IllegalStateException("a client got an unexpected error", failed);
         }
         for (RecordingClient client : all) await().atMost(LONG).ignoreExceptions().until(client::readsLast);
         awaitSameImages();
@@ -121,7 +127,7 @@ final class LinearizabilityTrial implements AutoCloseable {
         return found.authority(StateFile.open(folder.resolve("coordinator-" + number + ".json")), Deadline.after(LONG));
     }
 
-    /** The nodes, over the links of one caller that is no owner. */
+    /** Returns clients that use the links of one caller that is not an owner. */
     private ShardClients reach(int number) {
         while (clients.size() <= number) {
             int caller = OwnerProcesses.COUNT + clients.size();
@@ -163,10 +169,10 @@ final class LinearizabilityTrial implements AutoCloseable {
         return IntStream.range(0, doors.size()).mapToObj(i -> new RecordingClient(i, before, doors.get(i), new Random(random.nextLong()))).toList();
     }
 
-    /** Whoever was away has caught up, and all have built the same. */
+    /** Waits until all owners have caught up, and checks that their images are equal. */
     private void awaitSameImages() {
         List<ReadImageReply> images = await().atMost(LONG).ignoreExceptions().until(owners::images, all -> all.stream().map(ReadImageReply::getPosition).distinct().count() == 1);
-        assertThat(images.stream().distinct()).as("one position, one image").hasSize(1);
+        assertThat(images.stream().distinct()).as("distinct images at the same log position").hasSize(1);
     }
 
     @Override

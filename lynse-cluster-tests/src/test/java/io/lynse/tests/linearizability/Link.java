@@ -13,13 +13,13 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The way by which one caller reaches one node. Several causes may cut it at once; it is whole again when all are over. */
+/** A TCP proxy from one caller to one node. Several faults can break it at once, and it works again when all of them are healed. */
 public final class Link implements AutoCloseable {
 
     public enum Cut {
-        /** Nothing arrives and nobody is told. What is under way arrives when the link is whole again, as TCP repeats it. */
+        /** Traffic is held back without any error. Data in flight is delivered after healing, as with TCP retransmission. */
         SILENT,
-        /** Connections break and new ones are refused. */
+        /** Open connections are closed, and new ones get "connection refused". */
         REFUSING
     }
 
@@ -119,7 +119,7 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    /** A server socket may accept once more while it is being closed. */
+    /** Registers a connection, unless the link is down. A server socket may accept one more connection while it is being closed. */
     private boolean opens(Socket caller, Socket callee) {
         lock.lock();
         try {
@@ -129,7 +129,7 @@ public final class Link implements AutoCloseable {
         }
     }
 
-    /** Until either end is closed; then both are. */
+    /** Copies bytes until either socket is closed, then closes both. */
     private void pump(Socket from, Socket to) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (from; to) {
@@ -140,7 +140,7 @@ public final class Link implements AutoCloseable {
                 out.write(buffer, 0, read);
             }
         } catch (IOException broken) {
-            // The other end sees it, too.
+            // The other end also sees the connection break.
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
@@ -159,7 +159,7 @@ public final class Link implements AutoCloseable {
         try {
             if (socket != null) socket.close();
         } catch (Exception gone) {
-            // It is closed in any case.
+            // The socket is unusable either way.
         }
     }
 

@@ -1,11 +1,11 @@
 package io.lynse.tests.linearizability;
 
 /**
- * An object as one caller alone would know it: total and deterministic.
+ * The sequential specification of an object. It must be total and deterministic.
  *
- * @param <S> its state; immutable, with equals and hashCode
- * @param <C> what is asked
- * @param <A> what is answered; with equals
+ * @param <S> the state; immutable, with equals and hashCode
+ * @param <C> the call
+ * @param <A> the result; with equals
  */
 interface Model<S, C, A> {
 

@@ -13,13 +13,10 @@ import java.util.Random;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/**
- * One wrong answer, or one call that was kept quiet about, in a history that was linearizable. Each is such that no order explains it: the next id
- * of a counter only ever grows, by amounts whose sums are all different, and an epoch of the lease has one holder.
- */
+/** Corrupts a linearizable history by changing a result or omitting a call. No valid order can explain the mutated history, because a counter's next id only grows, by amounts with distinct sums, and each lease epoch has one holder. */
 enum Mutation {
 
-    /** A read does not see what was given out before it began. */
+    /** A read misses an allocation that completed before the read began. */
     STALE_READ {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -30,7 +27,7 @@ enum Mutation {
         }
     },
 
-    /** A read sees what is given out only after it was answered. */
+    /** A read sees an allocation that began after the read returned. */
     READ_OF_THE_FUTURE {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -41,7 +38,7 @@ enum Mutation {
         }
     },
 
-    /** A read sees what never was. */
+    /** A read sees a state that never existed. */
     PHANTOM_READ {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -53,7 +50,7 @@ enum Mutation {
         }
     },
 
-    /** Two reads, one after the other, tell in the wrong order. */
+    /** Two sequential reads have their results swapped. */
     READS_SWAPPED {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -65,7 +62,7 @@ enum Mutation {
         }
     },
 
-    /** The same ids are given out twice. */
+    /** The same ids are allocated twice. */
     IDS_GIVEN_TWICE {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -74,7 +71,7 @@ enum Mutation {
         }
     },
 
-    /** A lease that was taken, and seen to be, is told to have been refused. Its client asked for it once, so no call of unknown outcome explains it. */
+    /** A lease acquisition that succeeded, and that a read observed, is reported as rejected. The call was made only once, so no call with an unknown outcome can explain the read. */
     REFUSED_THOUGH_DONE {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -87,7 +84,7 @@ enum Mutation {
         }
     },
 
-    /** Two clients are told that they took one epoch of the lease. */
+    /** Two clients both acquire the same lease epoch. */
     TWO_HOLDERS {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -97,7 +94,7 @@ enum Mutation {
         }
     },
 
-    /** Ids were given out though their client was told that nothing happened. */
+    /** An allocation took effect although it was reported as not executed. */
     DONE_THOUGH_DENIED {
         @Override
         Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
@@ -112,7 +109,7 @@ enum Mutation {
 
     private record Pair(Operation<Call, CallResult> first, Operation<Call, CallResult> second) {}
 
-    /** The operations of the history, wrong now; empty: it has no place for this. */
+    /** Returns the mutated operations, or empty if the mutation does not apply to this history. */
     abstract Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random);
 
     private static Optional<Pair> pair(
@@ -138,7 +135,7 @@ enum Mutation {
 
     private static CallResult answer(Operation<Call, CallResult> operation) {
         if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult answer, _)) return answer;
-        throw new IllegalArgumentException("not answered: " + operation);
+        throw new IllegalArgumentException("operation did not complete: " + operation);
     }
 
     private static boolean isRead(Operation<Call, CallResult> operation) {
@@ -147,7 +144,7 @@ enum Mutation {
 
     private static Whole saw(Operation<Call, CallResult> read) {
         if (answer(read) instanceof Saw(Whole state)) return state;
-        throw new IllegalArgumentException("no read: " + read);
+        throw new IllegalArgumentException("not a read: " + read);
     }
 
     private static CallResult seen(Operation<Call, CallResult> read, long counter, long nextId) {
@@ -161,7 +158,7 @@ enum Mutation {
 
     private static Command.AllocateIds allocation(Operation<Call, CallResult> operation) {
         if (operation.call() instanceof Call.Propose(Command.AllocateIds allocate)) return allocate;
-        throw new IllegalArgumentException("no allocation: " + operation);
+        throw new IllegalArgumentException("not an allocation: " + operation);
     }
 
     private static long counter(Operation<Call, CallResult> operation) {
@@ -174,12 +171,12 @@ enum Mutation {
 
     private static long firstId(Operation<Call, CallResult> operation) {
         if (answer(operation) instanceof Changed(Long first)) return first;
-        throw new IllegalArgumentException("no allocation: " + operation);
+        throw new IllegalArgumentException("not an allocation: " + operation);
     }
 
     private static Command.AcquireLease acquire(Operation<Call, CallResult> operation) {
         if (operation.call() instanceof Call.Propose(Command.AcquireLease acquire)) return acquire;
-        throw new IllegalArgumentException("no call for the lease: " + operation);
+        throw new IllegalArgumentException("not a lease acquisition: " + operation);
     }
 
     private static boolean tookLease(Operation<Call, CallResult> operation) {

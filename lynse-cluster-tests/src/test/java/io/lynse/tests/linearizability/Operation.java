@@ -1,22 +1,22 @@
 package io.lynse.tests.linearizability;
 
 /**
- * One call as its client saw it. Times are of one monotonic clock, in nanoseconds.
+ * One call as its client observed it. Times are in nanoseconds, from a single monotonic clock.
  *
- * @param <C> what is asked
- * @param <A> what is answered
+ * @param <C> the call
+ * @param <A> the result
  */
 record Operation<C, A>(int client, C call, long invoked, Outcome<A> outcome) {
 
     sealed interface Outcome<A> {
         record Answered<A>(A answer, long returned) implements Outcome<A> {}
 
-        /** It took effect at some time after it was invoked, or never. */
+        /** The call took effect at some time after its invocation, or never. */
         record Unknown<A>() implements Outcome<A> {}
     }
 
     static <C, A> Operation<C, A> answered(int client, C call, long invoked, A answer, long returned) {
-        if (returned < invoked) throw new IllegalArgumentException("answered before it was asked: " + call);
+        if (returned < invoked) throw new IllegalArgumentException("call returned before it was invoked: " + call);
         return new Operation<>(client, call, invoked, new Outcome.Answered<>(answer, returned));
     }
 
@@ -24,7 +24,7 @@ record Operation<C, A>(int client, C call, long invoked, Outcome<A> outcome) {
         return new Operation<>(client, call, invoked, new Outcome.Unknown<>());
     }
 
-    /** Whether this one was over before the other began. */
+    /** Returns whether this operation returned before the other was invoked. */
     boolean precedes(Operation<?, ?> other) {
         return outcome instanceof Outcome.Answered<A>(_, long returned) && returned < other.invoked;
     }
@@ -32,7 +32,7 @@ record Operation<C, A>(int client, C call, long invoked, Outcome<A> outcome) {
     Operation<C, A> answering(A other) {
         return switch (outcome) {
             case Outcome.Answered<A>(_, long returned) -> answered(client, call, invoked, other, returned);
-            case Outcome.Unknown<A> _ -> throw new IllegalArgumentException("not answered: " + call);
+            case Outcome.Unknown<A> _ -> throw new IllegalArgumentException("operation did not complete: " + call);
         };
     }
 }

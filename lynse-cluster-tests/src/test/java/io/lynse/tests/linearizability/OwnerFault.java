@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One thing that goes wrong for a while.
+ * One temporary fault.
  *
- * @param leader         whether it befalls whoever leads then
- * @param owner          whom it befalls otherwise
- * @param answers        it begins when clients got as many answers since the last one began
- * @param patienceMillis or when that takes longer than this, so that faults overlap and there is no majority at times
+ * @param leader whether it affects the current Raft leader
+ * @param owner the owner that it affects otherwise
+ * @param answers the fault starts when this many calls have completed since the previous fault started
+ * @param patienceMillis the fault starts after this time at the latest, so that faults overlap and the quorum is sometimes lost
  */
 record OwnerFault(Kind kind, boolean leader, int owner, int answers, long patienceMillis, long lastsMillis) {
 
     enum Kind {
-        /** SIGKILL, and a start afterwards on the same disk. */
+        /** SIGKILL, followed by a restart on the same disk. */
         KILL,
         /** SIGSTOP and SIGCONT. */
         PAUSE,
-        /** Of the network, as {@link CutShape} says. */
+        /** A network partition; see {@link CutShape}. */
         CUT
     }
 
@@ -32,7 +32,7 @@ record OwnerFault(Kind kind, boolean leader, int owner, int answers, long patien
     private static final int LASTS_LEAST = 300;
     private static final int LASTS_MOST = 2_000;
 
-    /** As many of each kind, in any order. A function of the random numbers alone. */
+    /** Returns the same number of faults of each kind, in random order. The result depends only on {@code random}. */
     static List<OwnerFault> plan(Random random, int owners, int ofEachKind) {
         var kinds = new ArrayList<Kind>();
         for (int i = 0; i < ofEachKind; i++) kinds.addAll(Arrays.asList(Kind.values()));

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Carries a plan of faults out on one thread, and leaves all owners up and all links whole. */
+/** Injects a schedule of faults from a single thread. Afterwards all owners are running and all links work. */
 final class OwnerFaultInjector {
 
     private static final long AGAIN_MILLIS = 10;
@@ -26,11 +26,15 @@ final class OwnerFaultInjector {
     private final LongSupplier answers;
     private final Random random;
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
-    private final BitSet ailing = new BitSet(); // killed or paused: these get no other signal
+    private final BitSet ailing = new BitSet(); // owners that are killed or paused, and must get no further signal
     private final List<String> told = new ArrayList<>();
     private final long begun = System.nanoTime();
 
-    /** @param answers that clients got so far */
+    /**
+     * Creates an injector.
+     *
+     * @param answers supplies the number of calls that clients have completed
+     */
     OwnerFaultInjector(ProxyNetwork network, OwnerProcesses owners, LongSupplier answers, Random random) {
         this.network = network;
         this.owners = owners;
@@ -38,7 +42,7 @@ final class OwnerFaultInjector {
         this.random = random;
     }
 
-    /** Returns what was done, line by line, when the last fault is over. */
+    /** Injects the faults. After the last one has ended, returns the history, one line per event. */
     List<String> carryOut(List<OwnerFault> plan) throws IOException, InterruptedException {
         for (OwnerFault fault : plan) {
             long enough = answers.getAsLong() + fault.answers();
@@ -78,7 +82,7 @@ final class OwnerFaultInjector {
         tell(owner, "is killed");
         ailing.set(owner);
         owners.get(owner).kill();
-        // A proxy would take connections for it, and then break them.
+        // Otherwise the proxies would accept connections for the dead owner and then break them.
         network.to(owner).forEach(link -> link.cut(Link.Cut.REFUSING));
         return () -> {
             tell(owner, "starts");
@@ -104,7 +108,7 @@ final class OwnerFaultInjector {
         return () -> {
             owners.get(owner).resume();
             ailing.clear(owner);
-            tell(owner, "goes on");
+            tell(owner, "is resumed");
         };
     }
 
@@ -113,10 +117,10 @@ final class OwnerFaultInjector {
         Link.Cut how = Link.Cut.values()[random.nextInt(Link.Cut.values().length)];
         List<Link> links = shape.links(network, owner, (owner + 1 + random.nextInt(OwnerProcesses.COUNT - 1)) % OwnerProcesses.COUNT);
         links.forEach(link -> link.cut(how));
-        tell(owner, "is cut off " + shape + ", " + how);
+        tell(owner, "is partitioned " + shape + ", " + how);
         return () -> {
             links.forEach(link -> link.heal(how));
-            tell(owner, "is no longer cut off " + shape + ", " + how);
+            tell(owner, "is no longer partitioned " + shape + ", " + how);
         };
     }
 

@@ -26,20 +26,21 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/**
- * A shard node without HTTP and without Spring, in a process of its own: its engine, Raft, and the whole gRPC listener. What is left out takes no
- * part in the metadata and is most of what a start costs.
- */
+/** Runs a shard node without HTTP and Spring: only the engine, Raft and the gRPC server. The omitted parts are irrelevant to the metadata and account for most of the startup time. */
 final class OwnerMain {
 
-    /** Elections as quick as a busy machine bears; snapshots so often that restarts begin with one, and whoever was away is sent one. */
+    /** Elections are as fast as a busy machine allows. Snapshots are frequent, so that restarts load one and lagging owners are sent one. */
     private static final OwnerSettings SETTINGS = new OwnerSettings(Duration.ofMillis(300), 50);
 
     private static final int REQUEST_BYTES_MAX = 64 << 20;
 
     private OwnerMain() {}
 
-    /** @param args the node's folder, and the port of its gRPC on 127.0.0.1 */
+    /**
+     * Starts the node.
+     *
+     * @param args the node's directory, and its gRPC port on 127.0.0.1
+     */
     static void main(String[] args) throws IOException {
         Engine engine = Engine.open(EngineSettings.of(Path.of(args[0])).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
@@ -54,7 +55,7 @@ final class OwnerMain {
                 engine, membership, member, owner, () -> new RequestMemory(budget, budget), new GrpcSettings(true, 0, null), CatchUpSettings.DEFAULT, new Credentials(ApiKeys.NONE, Tls.NONE), "test",
                 new InetSocketAddress("127.0.0.1", Integer.parseInt(args[1])));
         System.out.println("listening");
-        // Ends with the tests, however they end: their end of the pipe is closed then.
+        // Exit when the test process ends for any reason, which closes this process's standard input.
         while (System.in.read() >= 0) continue;
         Runtime.getRuntime().halt(0);
     }

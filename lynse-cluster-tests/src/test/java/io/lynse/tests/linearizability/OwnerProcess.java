@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One owner over all its runs: port, folder and log stay, processes come and go. What it prints goes to {@code owner-N.log}. */
+/** One metadata owner across restarts. Its port, directory and log file stay the same. Its output goes to {@code owner-N.log}. */
 final class OwnerProcess implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
-    /** Short-lived: the second compiler costs more than it gives. */
+    /** The processes are short-lived, so the C2 compiler would cost more than it gains. */
     private static final List<String> JVM = List.of(
             "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=64m", "-XX:+UseSerialGC", "-Xmx256m", "--add-modules", "jdk.incubator.vector",
             "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Dlogback.configurationFile=logback-owner.xml");
@@ -40,7 +40,7 @@ final class OwnerProcess implements AutoCloseable {
         return folder.resolve("hosts-" + number);
     }
 
-    /** Returns at once. */
+    /** Starts the process without waiting for it. */
     void start() throws IOException {
         var command = new ArrayList<>(JVM);
         command.add("-Djdk.net.hosts.file=" + hosts());
@@ -50,10 +50,7 @@ final class OwnerProcess implements AutoCloseable {
         process = LynseProcess.startJvm(ProxyNetwork.name(number), folder, command);
     }
 
-    /**
-     * With {@code -Dlynse.packed=true}, after a build, those of the packed shard node: they are laid out for the JVM, which saves a third of a start. Otherwise those
-     * just compiled, which may be newer.
-     */
+    /** Returns the class path options. With {@code -Dlynse.packed=true}, after a build, they use the packaged shard node and its CDS archive, which cuts the startup time by a third. Otherwise they use the compiled classes, which may be newer. */
     private static List<String> classes() {
         Path packed = Repository.root().resolve("lynse-shard-service/target/start");
         Path archive = packed.resolve("classes.jsa");
@@ -76,12 +73,12 @@ final class OwnerProcess implements AutoCloseable {
         }
     }
 
-    /** SIGKILL. Returns when it is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         running().kill();
     }
 
-    /** SIGSTOP: it does nothing from one instruction to the next, and its connections stay. */
+    /** Sends SIGSTOP. The process freezes, and its connections stay open. */
     void pause() throws IOException {
         running().signal("STOP");
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The owners, and what the test itself asks them, past all faults of the network. */
+/** The owner processes, with direct channels that bypass the network faults. */
 final class OwnerProcesses implements AutoCloseable {
 
     static final int COUNT = 3;
@@ -42,7 +42,7 @@ final class OwnerProcesses implements AutoCloseable {
         return processes.get(owner);
     }
 
-    /** Who says that it leads, in the highest term; empty: nobody that answers. */
+    /** Returns the owner that claims to be the leader in the highest term, or empty if no responding owner does. */
     Optional<Integer> leader() {
         record Led(int owner, OwnerReport report) {}
         var led = new ArrayList<Led>();
@@ -57,7 +57,7 @@ final class OwnerProcesses implements AutoCloseable {
         return led.stream().max(Comparator.comparingLong((Led each) -> each.report().getTerm())).map(Led::owner);
     }
 
-    /** What each has built, without asking the others. */
+    /** Returns each owner's local image, without consulting the quorum. */
     List<ReadImageReply> images() {
         return IntStream.range(0, COUNT).mapToObj(owner -> {
             channels.get(owner).resetConnectBackoff();

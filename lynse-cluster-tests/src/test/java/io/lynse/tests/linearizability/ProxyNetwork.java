@@ -12,11 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The owners' network on one machine, without privileges: a proxy for each pair of caller and owner. All owners have one address each, the name
- * {@code owner-N} and a port, as in production; every caller resolves that name to loopback addresses of its own, at which its own proxies listen.
- * So each pair can be cut by itself, and in one direction: then one may call the other, but not be called.
+ * The owners' network, on one machine and without root privileges. There is one proxy for each pair of caller and owner. As in production, every owner has one address: the name {@code owner-N} and a port. Each caller resolves that name to its own loopback address, where its proxy listens. Each pair can therefore be partitioned separately, and in only one direction.
  *
- * <p>The loopback addresses beyond 127.0.0.1 exist by themselves on Linux.
+ * <p>Linux provides the loopback addresses other than 127.0.0.1 by default.
  */
 final class ProxyNetwork implements AutoCloseable {
 
@@ -28,8 +26,9 @@ final class ProxyNetwork implements AutoCloseable {
     private final Map<Pair, Link> links = new HashMap<>();
 
     /**
-     * Callers are numbered from 0: the owners first, then the others.
-     * @param others callers that are no owners
+     * Starts the proxies. Callers are numbered from 0, with the owners first.
+     *
+     * @param others the number of callers that are not owners
      */
     ProxyNetwork(int owners, int others) throws IOException {
         httpPorts = FreePorts.find(owners);
@@ -48,22 +47,22 @@ final class ProxyNetwork implements AutoCloseable {
         return Integer.parseInt(name.substring("owner-".length()));
     }
 
-    /** By which the gRPC port follows; nobody listens there. */
+    /** Returns the HTTP port, from which the gRPC port is derived. Nothing listens on it. */
     int httpPort(int owner) {
         return httpPorts.get(owner);
     }
 
-    /** Where the owner itself listens. */
+    /** Returns the address on which the owner itself listens. */
     InetSocketAddress address(int owner) {
         return new InetSocketAddress("127.0.0.1", httpPort(owner) + GRPC_ABOVE_HTTP);
     }
 
-    /** Where a caller reaches an owner. */
+    /** Returns the address of the proxy through which a caller reaches an owner. */
     InetSocketAddress entrance(int caller, int owner) {
         return new InetSocketAddress("127.0." + (caller + 1) + "." + (owner + 1), httpPort(owner) + GRPC_ABOVE_HTTP);
     }
 
-    /** The names as one owner knows them, in the form of {@code /etc/hosts}. */
+    /** Returns the host names as one owner resolves them, in {@code /etc/hosts} format. */
     String hosts(int caller) {
         return IntStream.range(0, httpPorts.size())
                 .mapToObj(owner -> (owner == caller ? address(owner) : entrance(caller, owner)).getAddress().getHostAddress() + " " + name(owner) + "\n")
@@ -74,7 +73,7 @@ final class ProxyNetwork implements AutoCloseable {
         return Objects.requireNonNull(links.get(new Pair(caller, owner)), () -> caller + " to " + owner);
     }
 
-    /** By which an owner is reached, by whoever it may be. */
+    /** Returns the links from all callers to an owner. */
     List<Link> to(int owner) {
         var found = new ArrayList<Link>();
         links.forEach((pair, link) -> {
@@ -83,12 +82,12 @@ final class ProxyNetwork implements AutoCloseable {
         return found;
     }
 
-    /** Between the owners alone. */
+    /** Returns the links from the other owners to this owner. */
     List<Link> fromOwnersTo(int owner) {
         return IntStream.range(0, httpPorts.size()).filter(caller -> caller != owner).mapToObj(caller -> link(caller, owner)).toList();
     }
 
-    /** Between the owners alone. */
+    /** Returns the links from this owner to the other owners. */
     List<Link> toOwnersFrom(int owner) {
         return IntStream.range(0, httpPorts.size()).filter(other -> other != owner).mapToObj(other -> link(owner, other)).toList();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Asks one thing after the other, and writes down what it was told and when. */
+/** Makes calls sequentially and records their results and times. */
 final class RecordingClient implements Runnable {
 
     private static final int PAUSE_MILLIS_MAX = 25;
@@ -19,7 +19,7 @@ final class RecordingClient implements Runnable {
     private final List<Operation<Call, CallResult>> operations = new CopyOnWriteArrayList<>();
     private final List<String> denied = new CopyOnWriteArrayList<>();
     private volatile boolean enough;
-    private volatile long answers; // written by its own thread alone
+    private volatile long answers; // written only by the client's own thread
 
     RecordingClient(int number, Whole before, Door door, Random random) {
         this.number = number;
@@ -36,7 +36,7 @@ final class RecordingClient implements Runnable {
         return answers;
     }
 
-    /** What was never done, by what it was told: if it was all the same, no order explains what others saw. */
+    /** Returns the calls that were reported as not executed. If one took effect anyway, the history is not linearizable. */
     List<String> denied() {
         return denied;
     }
@@ -65,7 +65,7 @@ final class RecordingClient implements Runnable {
         }
     }
 
-    /** When everything is well again. */
+    /** Records a final read, after all faults have ended. */
     boolean readsLast() {
         long invoked = System.nanoTime();
         answered(new Call.Read(), invoked, door.ask(new Call.Read()));

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A history of clients of one object that does everything at one moment: linearizable by construction. A function of its seed. */
+/** Generates a history for an object that executes each call atomically, so the history is linearizable by construction. It depends only on the seed. */
 final class SimulatedHistory {
 
     static final Whole BEFORE = new Whole(
@@ -34,7 +34,9 @@ final class SimulatedHistory {
     }
 
     /**
-     * @param unknown the part of the calls whose outcome their client never learns; half of them take effect, some long afterwards
+     * Generates a history.
+     *
+     * @param unknown the fraction of calls with an unknown outcome; half of them take effect, some much later
      */
     static CallHistory of(long seed, int clients, int calls, double unknown) {
         var simulation = new SimulatedHistory(seed, unknown);

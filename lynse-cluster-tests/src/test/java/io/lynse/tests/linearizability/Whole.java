@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * All that a history is about.
+ * The complete state that a history operates on.
  *
- * @param counters the collections of {@link #COUNTERS}, which are never dropped, by their id
+ * @param counters the collections in the {@link #COUNTERS} database, by id; they are never dropped
  */
 record Whole(Control control, Map<Long, Counter> counters) {
 
@@ -37,7 +37,7 @@ record Whole(Control control, Map<Long, Counter> counters) {
         return new Whole(new Control(image.lease(), databases, collections, image.nextCollectionId()), counters);
     }
 
-    /** The collection that a call is about; empty: it is about lease or names. */
+    /** Returns the id of the collection that a command affects, or empty if it affects the lease or the names. */
     static Optional<Long> counterOf(Command command) {
         return switch (command) {
             case Command.AllocateIds(CollectionId id, _, _) -> Optional.of(id.value());
@@ -48,7 +48,7 @@ record Whole(Control control, Map<Long, Counter> counters) {
 
     static CallResult answer(List<MetadataRecord> records) {
         if (records.isEmpty()) return CallResult.UNCHANGED;
-        if (records.size() > 1) throw new IllegalArgumentException("one call, more than one change: " + records);
+        if (records.size() > 1) throw new IllegalArgumentException("one call produced more than one record: " + records);
         return new CallResult.Changed(switch (records.getFirst()) {
             case MetadataRecord.DatabaseCreated(String name) -> name;
             case MetadataRecord.DatabaseDropped(String name) -> name;
@@ -57,7 +57,7 @@ record Whole(Control control, Map<Long, Counter> counters) {
             case MetadataRecord.DimensionFixed(_, int dimension) -> dimension;
             case MetadataRecord.IdsAllocated(_, long first, _) -> first;
             case MetadataRecord.LeaseChanged(var lease) -> lease;
-            default -> throw new IllegalArgumentException("no client asks for it: " + records);
+            default -> throw new IllegalArgumentException("unexpected record: " + records);
         });
     }
 
@@ -65,7 +65,7 @@ record Whole(Control control, Map<Long, Counter> counters) {
         return Objects.requireNonNull(counters.get(id), () -> "no counter " + id);
     }
 
-    /** Of each part a number that only ever grows. */
+    /** Returns a monotonically increasing version for each part of the state. */
     long[] ages() {
         var lease = control.lease();
         return LongStream.concat(

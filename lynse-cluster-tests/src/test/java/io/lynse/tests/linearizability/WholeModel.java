@@ -2,7 +2,7 @@ package io.lynse.tests.linearizability;
 
 import java.util.Optional;
 
-/** Everything as one object: a read sees lease, names and counters of one moment. */
+/** Models the whole state as one object, so a read sees the lease, the names and the counters atomically. */
 record WholeModel(Whole initial) implements Model<Whole, Call, CallResult> {
 
     @Override

@@ -1,4 +1,4 @@
-/** Histories of the cluster's metadata under faults, and whether one order of all calls explains what clients saw. */
+/** Records histories of metadata calls under faults, and checks that they are linearizable. */
 @NullMarked
 package io.lynse.tests.linearizability;
 

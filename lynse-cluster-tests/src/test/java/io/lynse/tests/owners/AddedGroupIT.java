@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** One shard group, to which a second one is added; and that one is away while things change. */
+/** Adds a second shard group to a cluster, and changes the schema while that group is down. */
 class AddedGroupIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -70,7 +70,7 @@ class AddedGroupIT {
         assertThat(addGroup("sg0", second).status()).as("the name is taken").isEqualTo(409);
         assertThat(addGroup(" ", second).status()).isEqualTo(400);
         Troubleshooting.assertTold("Existing data does not rebalance after adding a shard", addGroup("sg1", second).orFail("add-group").text());
-        addGroup("sg1", second).orFail("the same once more");
+        addGroup("sg1", second).orFail("repeated add-group");
         create("new");
         upsert("new", 0);
         JsonNode collections = api.get("/cluster_info").orFail("/cluster_info").params().path("collections");
@@ -104,7 +104,7 @@ class AddedGroupIT {
         create("gone");
         nodes.stop(1);
         atOnce(() -> api.decided("/drop_collection", named("docs")), () -> api.decided("/drop_collection", named("gone")));
-        // Declared at once; that its group is away may be an error to whoever creates it.
+        // The collections are declared immediately, although the requests may fail because a group is down.
         atOnce(() -> api.settled("/required_collection", with(named("docs"), "dim", 2)), () -> api.settled("/required_collection", with(named("later"), "dim", 2)));
         nodes.start(1);
         await().atMost(LONG).ignoreExceptions().until(() -> upserted("docs", 1000) && upserted("later", 0));
@@ -120,7 +120,7 @@ class AddedGroupIT {
         create("docs");
         upsert("docs", 0);
         nodes.stop(1);
-        // Declared at once; that its group is away is an error to whoever asks for it.
+        // The index mode is declared immediately, although the request fails because a group is down.
         assertThat(api.settled("/build_index", with(named("docs"), "index_mode", "FLAT-L2")).error()).contains("shard group sg1");
         assertThat(api.call("/index_mode", named("docs")).path("index_mode").asString()).isEqualTo("FLAT-L2");
         nodes.start(1);
@@ -129,7 +129,7 @@ class AddedGroupIT {
         assertThat(count("docs")).isEqualTo(ROWS);
     }
 
-    /** Or an alert would tell of a node that nobody misses, until the coordinator is restarted. */
+    /** Otherwise an alert would fire for a removed node until the coordinator restarts. */
     @Test
     void metricsTellOfAMemberAsLongAsItIsOne() {
         String uri = nodes.addresses().get(1).uri();
@@ -143,11 +143,11 @@ class AddedGroupIT {
         await().atMost(LONG).until(() -> api.post("/cluster/remove-replica", replica).status() == 200);
         await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).doesNotContain(healthy + "0.0", healthy + "1.0", breaker));
         nodes.start(1);
-        await().atMost(LONG).until(() -> api.post("/cluster/add-replica", replica).status() == 200); // the coordinator may not have tried to reach it again yet
+        await().atMost(LONG).until(() -> api.post("/cluster/add-replica", replica).status() == 200); // the coordinator may not have reconnected yet
         await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
     }
 
-    /** Side by side, as each waits until its deadline for the group that is away. */
+    /** Runs both in parallel, because each waits until its deadline for the group that is down. */
     private static void atOnce(Runnable one, Runnable other) {
         var beside = CompletableFuture.runAsync(other, Thread::startVirtualThread);
         one.run();
@@ -158,7 +158,7 @@ class AddedGroupIT {
         return addGroup(Map.of("name", name, "primary", primary));
     }
 
-    /** Asked again, as an operator would, while the metadata's owner has not decided: a disk that stands still for two seconds is enough for that. */
+    /** Retries, as an operator would, while the metadata owner is unavailable. A disk stall of two seconds can cause that. */
     private ApiResponse addGroup(Map<String, ?> group) {
         return await().atMost(LONG).until(() -> api.post("/cluster/add-group", group), answer -> answer.status() != 503 && answer.status() != 504);
     }

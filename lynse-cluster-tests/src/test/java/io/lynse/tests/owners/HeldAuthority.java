@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator's own authority, whose watch can be held up: then its image shows only what this coordinator asks for. */
+/** Wraps a coordinator's metadata authority so that its watch can be suspended. While it is suspended, the image advances only through the coordinator's own reads and proposals. */
 final class HeldAuthority implements MetadataAuthority {
 
     private static final long LOOK_MILLIS = 20;
@@ -42,7 +42,7 @@ final class HeldAuthority implements MetadataAuthority {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // each change makes another image
+    @SuppressWarnings("ReferenceEquality") // every change creates a new image
     public ClusterImage otherThan(ClusterImage known, Deadline deadline) {
         return await(now -> now != known, deadline);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Two coordinators over two groups. A name is dropped and created anew through the leader, while the standby's image stays as it was. */
+/** Two coordinators and two groups. A collection is dropped and re-created through the leader while the standby's image is stale. */
 class LateStandbyIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -35,7 +35,7 @@ class LateStandbyIT {
 
     @TempDir Path folder;
     private final List<Server> coordinators = new ArrayList<>();
-    private final List<HeldAuthority> known = new ArrayList<>(); // by each of them
+    private final List<HeldAuthority> known = new ArrayList<>(); // one per coordinator
     private ShardNodes nodes;
     private Api leader;
     private Api standby;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Four groups of one node each, the first three of which keep the metadata: what a coordinator says and does while owners are away. */
+/** Tests a coordinator while metadata owners are down. The cluster has four single-node groups, of which the first three are the owners. */
 class MetadataAwayIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -81,13 +81,13 @@ class MetadataAwayIT {
 
         nodes.stop(2);
         await().atMost(LONG).until(() -> !metadata().at("/decides").asBoolean());
-        await().atMost(LONG).untilAsserted(() -> { // the last leader may take one more
+        await().atMost(LONG).untilAsserted(() -> { // the old leader may accept one more proposal
             ApiResponse refused = createDatabase("without-two");
             assertThat(refused.status()).as("%s", refused).isEqualTo(503);
             assertThat(refused.error()).contains("owners of the cluster's metadata cannot decide", nodes.addresses().get(1).uri() + " cannot be reached", "go on", "2 of 3");
         });
         ApiResponse unknown = api().post("/search", Map.of("database_name", "db", "collection_name", "new", "vector", List.of(1, 0)));
-        assertThat(unknown.status()).as("nobody can say that it does not exist: %s", unknown).isEqualTo(503);
+        assertThat(unknown.status()).as("without a quorum, the collection is not known to be missing: %s", unknown).isEqualTo(503);
         assertGroupsServe(0, 3);
 
         stopCoordinator();
@@ -111,7 +111,7 @@ class MetadataAwayIT {
         await().atMost(LONG).until(() -> createDatabase("all-the-same").status() == 200);
     }
 
-    /** The others may be away once the cluster exists. */
+    /** Once the cluster exists, nodes that are not owners may be down at startup. */
     @Test
     void aCoordinatorWithoutACacheStartsWithTheOwnersAlone() throws IOException {
         stopCoordinator();
@@ -153,7 +153,7 @@ class MetadataAwayIT {
                 .findFirst().orElseThrow();
     }
 
-    /** It is answered with an error while a group is away; it is decided all the same. */
+    /** The request fails while a group is down, but the metadata change is still committed. */
     private void awaitDecided(String database) {
         await().atMost(LONG).untilAsserted(() -> {
             createDatabase(database);

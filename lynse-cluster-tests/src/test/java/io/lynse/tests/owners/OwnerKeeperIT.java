@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shard nodes keep the metadata, and a coordinator sees to it that enough of them do. */
+/** Tests how a coordinator maintains the set of metadata owners on real shard nodes. */
 class OwnerKeeperIT {
 
     private static final Duration LONG = Duration.ofSeconds(90);
@@ -91,7 +91,7 @@ class OwnerKeeperIT {
         assertThat(metadata.propose(new Command.CreateDatabase("alone"), Deadline.after(LONG)).image().databases()).hasSize(3);
     }
 
-    /** Those that were owners for a while keep their old copies, and the one that is configured is among them. */
+    /** Former owners keep their outdated metadata, and the configured owner is one of them. */
     @Test
     void theMetadataOfALastOwnerIsRecoveredBesideFormerOnes() throws Exception {
         ShardNodes nodes = nodes(3);
@@ -160,13 +160,13 @@ class OwnerKeeperIT {
         await().atMost(LONG).ignoreExceptions().until(() -> leader.change(all, Deadline.after(LONG)).owners().size() == 3);
     }
 
-    /** Asked again where a node stood still for a moment: what was reached stands. */
+    /** Retries if a node stalls briefly. A retry continues from the steps that have already completed. */
     private static OwnersStatus changed(OwnerKeeper keeper, List<NodeAddress> owners) {
         return await().atMost(LONG).ignoreExceptionsInstanceOf(LynseException.class)
                 .until(() -> keeper.change(owners, Deadline.after(LONG)), now -> now.owners().size() == owners.size());
     }
 
-    /** Asked again while the owners choose a leader; the first answer counts. */
+    /** Creates a database, retrying during Raft elections. Checks the first successful response. */
     static Set<String> created(OwnersAuthority metadata, String database) {
         Set<String> databases = await().atMost(LONG).ignoreExceptionsInstanceOf(LynseException.class)
                 .until(() -> metadata.propose(new Command.CreateDatabase(database), Deadline.after(LONG)).image().databases(), _ -> true);
@@ -174,7 +174,7 @@ class OwnerKeeperIT {
         return databases;
     }
 
-    /** Likewise. */
+    /** Returns the confirmed databases, retrying during Raft elections. */
     static Set<String> confirmed(OwnersAuthority metadata) {
         return await().atMost(LONG).ignoreExceptionsInstanceOf(LynseException.class)
                 .until(() -> metadata.confirmed(Deadline.after(LONG)).databases(), _ -> true);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** Three shard nodes keep the metadata of a cluster, coordinators follow it. */
+/** Tests the coordinators' access to the cluster metadata, which real shard nodes store. */
 class OwnersAuthorityIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -71,7 +71,7 @@ class OwnersAuthorityIT {
         await().atMost(LONG).until(() -> first.getLast().newerThan(first.getLast().image(), Deadline.after(Duration.ofMillis(10))).databases().contains("db"));
     }
 
-    /** Whoever began to form it told one owner, and died. */
+    /** Simulates a coordinator that crashed after it had asked only one owner to join the new Raft group. */
     @Test
     void aGroupThatWasHalfFormedIsFinishedAsItWasBegun() throws Exception {
         ShardNodes nodes = nodes(3);
@@ -89,16 +89,16 @@ class OwnersAuthorityIT {
         }
     }
 
-    /** As by Ctrl-C in the first second of a new cluster. Raft keeps the members of a group in memory until it has a leader. */
+    /** Simulates Ctrl-C in the first second of a new cluster. Raft keeps a group's membership only in memory until the group has a leader. */
     @Test
     void anOwnerThatWasStoppedBeforeItsGroupHadALeaderIsToldAgainWhoBelongsToIt() throws Exception {
         ShardNodes nodes = nodes(2);
         var owners = new ArrayList<OwnerState.Owner>();
         for (NodeAddress node : nodes.addresses()) owners.add(new OwnerState.Owner(clients.at(node.uri()).owner().describe(soon()).node(), node.grpcAddress()));
         String ids = owners.stream().map(owner -> owner.node().value()).sorted().collect(Collectors.joining(" "));
-        var group = UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8)); // as a coordinator would name it
+        var group = UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8)); // the group id that a coordinator would derive
         NodeAddress first = nodes.addresses().getFirst();
-        clients.at(first.uri()).owner().join(group, owners, soon()); // alone it never leads
+        clients.at(first.uri()).owner().join(group, owners, soon()); // without a quorum, it never becomes the leader
         nodes.stop(0);
         nodes.start(0);
         await().atMost(LONG).until(() -> clients.at(first.uri()).owner().describe(soon()).role() != RaftRole.NONE);
@@ -116,7 +116,7 @@ class OwnersAuthorityIT {
             refused = String.valueOf(none.getMessage());
         }
         Troubleshooting.assertTold("A coordinator without a cluster file finds no cluster", refused);
-        for (NodeAddress node : nodes.addresses()) assertThat(clients.at(node.uri()).owner().describe(soon()).group()).as("nothing was formed").isNull();
+        for (NodeAddress node : nodes.addresses()) assertThat(clients.at(node.uri()).owner().describe(soon()).group()).as("no Raft group was formed").isNull();
         OwnerKeeperIT.created(coordinator("b", nodes), "db");
         assertThat(OwnerKeeperIT.confirmed(coordinator("a", ClusterConfig.NONE, nodes.addresses()))).contains("db");
     }
@@ -149,7 +149,7 @@ class OwnersAuthorityIT {
         assertThat(OwnerKeeperIT.created(after, "again")).contains("db", "again");
     }
 
-    /** Nobody waits for the time that a change of leader may take where no leader can come. */
+    /** If no leader can be elected, a call must not wait for the election timeout. */
     @Test
     void aLostMajorityIsToldLongBeforeTheDeadline() throws Exception {
         ShardNodes nodes = nodes(3);
@@ -197,7 +197,7 @@ class OwnersAuthorityIT {
         assertThat(Files.readString(folder.resolve("a.json"))).isEqualTo(before);
     }
 
-    /** It was a cache of something. */
+    /** A corrupt cache file proves that a cluster existed. */
     @Test
     void besideADamagedCacheNoNewClusterIsFormed() throws Exception {
         ShardNodes nodes = nodes(1);
@@ -231,7 +231,7 @@ class OwnersAuthorityIT {
         assertThatThrownBy(() -> coordinator("a", nodes)).isInstanceOf(ConfigException.class).hasMessageContaining("metadata recover --from-cache");
     }
 
-    /** The coordinator's cache is gone, too: what is left of the cluster is the place that the other node has in it. */
+    /** The coordinator's cache is also lost. The only trace of the cluster is the other node's membership. */
     @Test
     void noClusterIsFormedAmongMembersOfALostOne() throws Exception {
         ShardNodes nodes = nodes(2);
@@ -247,7 +247,7 @@ class OwnersAuthorityIT {
         for (int node = 0; node < 2; node++) nodes.start(node);
         assertThatThrownBy(() -> coordinator("a", nodes, owner)).isInstanceOf(ConfigException.class).hasMessageContaining(image.clusterId())
                 .hasMessageContaining("[" + member.uri() + "]").hasMessageContaining("metadata recover --from-cache");
-        assertThat(clients.at(owner.getFirst().uri()).owner().describe(soon()).group()).as("nothing was formed").isNull();
+        assertThat(clients.at(owner.getFirst().uri()).owner().describe(soon()).group()).as("no Raft group was formed").isNull();
     }
 
     @Test
@@ -276,7 +276,7 @@ class OwnersAuthorityIT {
         await().atMost(LONG).until(() -> running.image().databases().contains("new"));
     }
 
-    /** The third one has a copy, which decides nothing. */
+    /** The third owner still has the metadata, but no quorum. */
     @Test
     void whereTwoOfThreeOwnersAreWipedTheCacheIsTheWayOut() throws Exception {
         ShardNodes nodes = nodes(3);
@@ -299,7 +299,7 @@ class OwnersAuthorityIT {
         assertThat(OwnerKeeperIT.created(coordinator("a", nodes), "new")).contains("kept", "new");
     }
 
-    /** A backup of the owner's disk is put back; the coordinators know what was decided since. */
+    /** The owner's disk is restored from a backup, and the coordinator has seen later changes. */
     @Test
     void anOwnerPutBackToAnOlderStateIsNotFollowedAndTheCacheIsTheWayOut() throws Exception {
         ShardNodes nodes = nodes(1);
@@ -314,7 +314,7 @@ class OwnersAuthorityIT {
         FileSystemUtils.copyRecursively(backup, nodes.metadata(0));
         nodes.start(0);
         await().atMost(LONG).until(() -> coordinator.ownersHealth().rollback() != null);
-        assertThat(coordinator.image().databases()).as("known, and served").contains("later");
+        assertThat(coordinator.image().databases()).as("the newer image is still served").contains("later");
         end(coordinator);
         assertThatThrownBy(() -> coordinator("a", nodes)).isInstanceOf(ConfigException.class).hasMessageContaining("put back to an older state")
                 .hasMessageContaining(folder.resolve("a.json").toString()).hasMessageContaining(MetadataRecovery.COMMAND);

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** A group with a replica whose primary cannot go on, and one group beside it that also keeps the metadata. */
-@SuppressWarnings("NullAway.Init") // each test starts the coordinator when its nodes are as it needs them
+/** Tests replacing a failed primary with its replica. A second group stores the metadata. */
+@SuppressWarnings("NullAway.Init") // each test starts the coordinator after it has prepared the nodes
 class ReplacedPrimaryIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -109,14 +109,14 @@ class ReplacedPrimaryIT {
         assertThat(promotions(PromotionCause.DISK_FULL)).isOne();
     }
 
-    /** The wrong volume was mounted. That node answers every probe, and its group once waited for ever beside an active replica. */
+    /** Simulates mounting the wrong volume. The node responds to every probe, but the in-sync replica must still be promoted. */
     @Test
     void aPrimaryAtWhoseAddressADiskOfAnotherClusterAnswersIsReplaced() throws Exception {
         startCoordinator();
         create("docs");
         upsert("docs", 0);
         awaitReplica(1);
-        coordinator.close(); // or the primary would hand over
+        coordinator.close(); // otherwise the primary would hand over at shutdown
         nodes.stop(0);
         nodes.wipe(0);
         nodes.start(0);
@@ -128,14 +128,14 @@ class ReplacedPrimaryIT {
                 .containsExactlyInAnyOrder("healthy", "other_cluster");
     }
 
-    /** The backup is from an earlier epoch, as a copy of a stopped node's directory usually is. */
+    /** The backup is from an earlier epoch, as is usual for a backup of a stopped node. */
     @Test
     void aPrimaryRestoredFromABackupWaitsForItsReplicaAndLosesNothing() throws Exception {
         startCoordinator();
         create("docs");
         upsert("docs", 0);
         awaitReplica(1);
-        coordinator.close(); // or the primary would hand over
+        coordinator.close(); // otherwise the primary would hand over at shutdown
         nodes.stop(0);
         Path backup = folder.resolve("backup");
         FileSystemUtils.copyRecursively(nodes.directory(0), backup);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** {@code cluster.json} names a node that ran by itself before, and holds a collection that the cluster knows nothing of. */
+/** {@code cluster.json} lists a node that previously ran standalone and has a collection that the cluster has not declared. */
 class UndeclaredCollectionsIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);

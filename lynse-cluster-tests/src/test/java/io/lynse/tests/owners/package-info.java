@@ -1,4 +1,4 @@
-/** A coordinator's view of the metadata against shard nodes that keep it, in one process. */
+/** Tests of a coordinator with real metadata owners, all in one process. */
 @NullMarked
 package io.lynse.tests.owners;
 

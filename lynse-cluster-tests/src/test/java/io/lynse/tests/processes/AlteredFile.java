@@ -9,12 +9,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** What a disk does that alters what it keeps, and says nothing. */
+/** Simulates silent disk corruption. */
 public final class AlteredFile {
 
     private AlteredFile() {}
 
-    /** Changes one bit in the midst of the largest file below that folder. Fails if a node that runs there removes files meanwhile: then nothing was changed. */
+    /** Flips one bit in the middle of the largest file under a directory. If a running node deletes files concurrently, this can fail, and then nothing is changed. */
     public static void largestOf(Path folder) throws IOException {
         Path largest;
         try (Stream<Path> all = Files.walk(folder)) {

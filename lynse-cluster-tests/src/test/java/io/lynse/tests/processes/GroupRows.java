@@ -9,9 +9,9 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Which shard group keeps a row of a collection.
+ * Maps the row ids of a collection to shard groups.
  *
- * @param groupOfBucket by bucket
+ * @param groupOfBucket group names, indexed by bucket
  */
 public record GroupRows(CollectionName collection, List<String> groupOfBucket) {
 
@@ -19,13 +19,13 @@ public record GroupRows(CollectionName collection, List<String> groupOfBucket) {
         groupOfBucket = List.copyOf(groupOfBucket);
     }
 
-    /** As a coordinator tells it. */
+    /** Reads the routing table from a coordinator. */
     public static GroupRows of(Api coordinator, String database, String collection) throws IOException {
         JsonNode buckets = coordinator.get("/cluster_info").orFail("/cluster_info").params().path("collections").path(database + "/" + collection).path("bucket_to_group");
         return new GroupRows(new CollectionName(database, collection), buckets.valueStream().map(JsonNode::asString).toList());
     }
 
-    /** The group that keeps the row with that id. */
+    /** Returns the group that stores the row with this id. */
     public String groupOf(long id) {
         return groupOfBucket.get(new BucketHash(collection, groupOfBucket.size()).bucketOf(RowId.of(id)));
     }

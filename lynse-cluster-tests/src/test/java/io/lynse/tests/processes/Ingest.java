@@ -22,10 +22,9 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Several connections that write through coordinators until they are told to stop, and note in a ledger what they were
- * told. Each writes rows of its own: new ones with integer ids (binary) and text ids (JSON), new versions of acknowledged
- * rows, deletions, and batches that must be refused because one of their ids exists. What one coordinator left in doubt is asked of the next
- * under the same key: one request has one result.
+ * Writes through coordinators on several connections until it is closed, and records the results in a ledger.
+ *
+ * <p>Each connection writes its own rows: inserts with integer ids (binary) and string ids (JSON), updates, deletes, and batches that must be rejected because one id exists. A request with an unknown outcome is retried on the next coordinator with the same idempotency key, so it takes effect at most once.
  */
 public final class Ingest implements AutoCloseable {
 
@@ -49,14 +48,20 @@ public final class Ingest implements AutoCloseable {
         this.ledger = ledger;
     }
 
-    /** @param run numbers the id ranges, so that each run writes rows of its own */
+    /**
+     * Starts writing through one endpoint.
+     *
+     * @param run selects the id ranges, so that each run writes its own rows
+     */
     public static Ingest start(Api api, String database, String collection, Ledger ledger, int run, long seed) {
         return start(List.of(api), Duration.ZERO, database, collection, ledger, run, seed);
     }
 
     /**
-     * @param doors coordinators: each connection begins with another one
-     * @param pause between two requests of one connection
+     * Starts writing.
+     *
+     * @param doors the coordinators; the connections are spread over them
+     * @param pause the delay between two requests of one connection
      */
     public static Ingest start(List<Api> doors, Duration pause, String database, String collection, Ledger ledger, int run, long seed) {
         var ingest = new Ingest(doors, pause, database, collection, ledger);
@@ -67,7 +72,7 @@ public final class Ingest implements AutoCloseable {
         return ingest;
     }
 
-    /** Ends all connections; what was in flight is answered or in doubt when this returns. */
+    /** Stops all connections. On return, every request has a recorded result or is in doubt. */
     @Override
     public void close() {
         stopping = true;
@@ -81,10 +86,14 @@ public final class Ingest implements AutoCloseable {
         }
     }
 
-    /** A request that did not succeed. @param status 0: there was no answer */
+    /**
+     * A failed request.
+     *
+     * @param status the HTTP status, or 0 if there was no response
+     */
     public record Failure(String path, int status, String text) {}
 
-    /** What clients saw go wrong. */
+    /** Returns the failed requests. */
     public List<Failure> failures() {
         return List.copyOf(failures);
     }
@@ -117,18 +126,18 @@ public final class Ingest implements AutoCloseable {
         }
 
         private void pause() {
-            if (pause.isZero()) return; // parkNanos of nothing still gives the processor up
+            if (pause.isZero()) return; // parkNanos(0) would still yield the CPU
             LockSupport.parkNanos(pause.toNanos());
         }
 
-        /** Fresh rows around one that exists: the part of its group must be refused as a whole. */
+        /** Returns new rows mixed with an existing one. That row's group must reject its entire part. */
         private List<Version> withTaken() {
             var rows = new ArrayList<Version>(Stream.generate(() -> Version.first(RowId.of(nextId++))).limit(5).toList());
             if (!live.isEmpty()) rows.add(2, live.get(random.nextInt(live.size())).next());
             return rows;
         }
 
-        /** Takes rows out of play; they come back when their fate is known. */
+        /** Removes a few rows from the live set. They are added back when their write is acknowledged. */
         private List<Version> some() {
             var taken = new ArrayList<Version>();
             for (int i = 0; i < 5 && !live.isEmpty(); i++) taken.add(live.remove(random.nextInt(live.size())));
@@ -160,7 +169,7 @@ public final class Ingest implements AutoCloseable {
             send(path, rows, "application/json", Api.JSON.writeValueAsString(body).getBytes(StandardCharsets.UTF_8));
         }
 
-        /** Through one door after the other, until no row is in doubt or none is left. */
+        /** Sends a request to one coordinator after another, until no row is in doubt or all have been tried. */
         private void send(String path, List<Version> rows, String type, byte[] body) {
             Map<String, String> headers = Map.of("Content-Type", type, "Idempotency-Key", collection + "-" + number + "-" + nextKey++);
             rows.forEach(ledger::inDoubt);
@@ -194,7 +203,7 @@ public final class Ingest implements AutoCloseable {
                 }
                 case REFUSED -> ledger.refused(row);
                 case IN_DOUBT -> {
-                    // The row that a refused batch was built around stays in play elsewhere; in doubt it must not.
+                    // The existing row of a conflicting batch is still in the live set. Remove it, because its version is in doubt.
                     live.removeIf(other -> other.id().equals(row.id()));
                     ledger.inDoubt(row);
                 }
@@ -207,7 +216,7 @@ public final class Ingest implements AutoCloseable {
         REFUSED,
         IN_DOUBT;
 
-        /** What an answer says of every row that it does not name. */
+        /** Returns the outcome of every row that the response does not list explicitly. */
         static Outcome of(ApiResponse answer) {
             return switch (answer.status()) {
                 case 200 -> ACKNOWLEDGED;
@@ -216,12 +225,12 @@ public final class Ingest implements AutoCloseable {
             };
         }
 
-        /** A row in doubt is settled by success alone: that a repeat was refused says nothing of the request before. */
+        /** Combines this outcome with that of a retry. Only success resolves an in-doubt row, because a rejected retry says nothing about the earlier attempt. */
         Outcome then(Outcome repeat) {
             return this == IN_DOUBT && repeat == REFUSED ? IN_DOUBT : this == IN_DOUBT ? repeat : this;
         }
 
-        /** What an error {@code partial_write} says of each row. */
+        /** Returns the outcome of each row that a {@code partial_write} error lists. */
         static Map<RowId, Outcome> parts(ApiResponse answer) {
             if (answer.status() == 200 || !answer.text().startsWith("{")) return Map.of();
             JsonNode error = answer.json();

@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The cluster guide's "Quick Local Cluster": its file and its five commands, word for word. Its ports are used when they are
- * free; else each is replaced by a free one throughout.
- */
+/** Runs the exact file and five commands of the cluster guide's "Quick Local Cluster". It uses the guide's ports if they are free, and otherwise substitutes free ones. */
 public final class QuickLocalCluster implements AutoCloseable {
 
     static final String CONFIG = """
@@ -63,7 +60,11 @@ public final class QuickLocalCluster implements AutoCloseable {
         this.ports = ports;
     }
 
-    /** @param folder an empty one, from which the commands are given */
+    /**
+     * Starts the cluster.
+     *
+     * @param folder an empty directory in which the commands run
+     */
     static QuickLocalCluster start(Path folder) throws IOException {
         var ports = PORTS.stream().allMatch(FreePorts::take) ? PORTS : FreePorts.find(PORTS.size());
         var cluster = new QuickLocalCluster(folder, ports);

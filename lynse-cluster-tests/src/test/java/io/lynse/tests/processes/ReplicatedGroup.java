@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/** The shard group {@code sg0} with replicas, a group of one node beside it that keeps the metadata, and a coordinator over both. */
+/** A cluster with the replicated shard group {@code sg0}, a single-node group that stores the metadata, and one coordinator. */
 public final class ReplicatedGroup implements AutoCloseable {
 
-    /** What is done while clients write and read. */
+    /** Test steps that run while clients write and read. */
     public interface Steps {
         void run() throws IOException;
     }
@@ -33,11 +33,15 @@ public final class ReplicatedGroup implements AutoCloseable {
         this(test, size, Node.SHORT_LIVED, coordinatorFlags);
     }
 
-    /** @param environment of the members of {@code sg0} */
+    /**
+     * Configures the cluster without starting it.
+     *
+     * @param environment the environment variables for the members of {@code sg0}
+     */
     public ReplicatedGroup(String test, int size, Map<String, String> environment, String... coordinatorFlags) throws IOException {
         List<String> members = IntStream.range(0, size).mapToObj(i -> "m" + i).toList();
         cluster = Cluster.builder(test).group(members).group("owner").metadataOwners("owner")
-                .customize(members, node -> node.withFlags("--max-top-k", "0").in(environment)) // copies are read as a whole
+                .customize(members, node -> node.withFlags("--max-top-k", "0").in(environment)) // tests read all rows of a member in one request
                 .coordinatorFlags(coordinatorFlags)
                 .build();
     }
@@ -51,7 +55,7 @@ public final class ReplicatedGroup implements AutoCloseable {
         return cluster.members(0).get(place);
     }
 
-    /** The whole of group {@code sg1}, and alone with the metadata. */
+    /** Returns the only member of {@code sg1}, which is also the only metadata owner. */
     public Node owner() {
         return cluster.node("owner");
     }
@@ -68,19 +72,19 @@ public final class ReplicatedGroup implements AutoCloseable {
         return cluster.api();
     }
 
-    /** An operator's request, sent again while the metadata does not decide. */
+    /** Sends an operator command, and retries while the metadata is unavailable. */
     public ApiResponse operate(String verb, Map<String, ?> body) throws IOException {
         ApiResponse answer = api().post("/cluster/" + verb, body);
         for (int again = 0; answer.undecided() && again < 20; again++) answer = api().post("/cluster/" + verb, body);
         return answer;
     }
 
-    /** As {@link #operate}, until it is done: on a busy machine a node may not answer in time, and nothing was done then. */
+    /** Like {@link #operate}, but retries until the command succeeds. On a busy machine, a command can fail without effect because a node times out. */
     public JsonNode done(String verb, Map<String, ?> body) {
         return await(verb).atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> operate(verb, body), answer -> answer.status() == 200).params();
     }
 
-    /** {@code primary}, or the state of the replica, or empty: no member. */
+    /** Returns {@code primary}, the replica's state, or an empty string if the node is not a member. */
     public String state(Node node) throws IOException {
         JsonNode group = api().clusterInfo().at("/shard_groups/0");
         if (group.path("primary").asString().equals(node.uri())) return "primary";
@@ -90,18 +94,18 @@ public final class ReplicatedGroup implements AutoCloseable {
                 .findFirst().orElse("");
     }
 
-    /** Until it is in one of them. */
+    /** Waits until the node is in one of the states. */
     public void awaitState(Node node, String... states) {
         await(node.name() + " is " + String.join(" or ", states)).atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> List.of(states).contains(state(node)));
     }
 
-    /** How often {@code sg0} got a new primary epoch for that cause, as the coordinator's metrics have it. */
+    /** Returns the number of promotions in {@code sg0} with this cause, from the coordinator's metrics. */
     public long promotions(String cause) throws IOException {
         return Math.round(api().metric("lynse_promotions_total{cause=\"" + cause + "\",group=\"sg0\"}"));
     }
 
-    /** A collection of two dimensions whose rows lie in both groups. */
+    /** Creates a two-dimensional collection that spans both groups, and returns its name as a request body. */
     public Map<String, ?> collection(String name) {
         Map<String, ?> collection = Map.of("database_name", "db", "collection_name", name);
         await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "db")).status() == 200
@@ -113,7 +117,7 @@ public final class ReplicatedGroup implements AutoCloseable {
         return api().post("/collection_shape", collection).orFail("shape").params().path("shape").path(0).asLong();
     }
 
-    /** Until all members have the same rows of it, byte by byte. Its ids are integers. */
+    /** Waits until all members have byte-identical rows in the collection, whose ids must be integers. */
     public void awaitSameRows(Map<String, ?> collection) {
         String all = "/head_binary?database_name=%s&collection_name=%s&n=%d".formatted(collection.get("database_name"), collection.get("collection_name"), ALL_ROWS);
         await("the members have the same rows").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {

@@ -12,15 +12,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/**
- * Servers that stand as long as the JVM of the tests, for tests that leave nothing behind: a start costs seconds. Give a test class
- * a parameter of one of the types; the first asks for the start, the end of the run stops it.
- */
+/** Servers that are shared by all tests in a JVM, because starting one takes seconds. Tests that use them must clean up after themselves. To get one, declare a parameter of one of the nested types. It starts on first use and stops at the end of the run. */
 public final class StandingServers implements ParameterResolver {
 
     private static final ExtensionContext.Namespace HERE = ExtensionContext.Namespace.create(StandingServers.class);
 
-    /** The guide's cluster. */
+    /** The cluster of the guide's quick start. */
     public record StandingCluster(QuickLocalCluster cluster) implements AutoCloseable {
         public Api api() {
             return cluster.coordinator();
@@ -32,7 +29,7 @@ public final class StandingServers implements ParameterResolver {
         }
     }
 
-    /** One server without a key that belongs to no cluster. */
+    /** A standalone server without an API key. */
     public record StandingNode(Node node) implements AutoCloseable {
         public Api api() {
             return node.api();
@@ -61,7 +58,7 @@ public final class StandingServers implements ParameterResolver {
         return Node.shard("single", FreePorts.find(1).getFirst(), folder("node")).start().awaitReady();
     }
 
-    /** Tests run in several JVMs at a time (the POM names them), and none may clear away what another's servers stand on. */
+    /** Returns a directory that is unique to this JVM. Tests run in several JVMs at once (the POM names them), and none may delete another's data. */
     private static Path folder(String name) throws IOException {
         return Repository.freshFolder("standing-" + name + "-" + System.getProperty("lynse.test.jvm.name", "jvm-1"));
     }

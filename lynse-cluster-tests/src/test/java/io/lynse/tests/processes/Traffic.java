@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Rows written and found through one coordinator, one after the other, until it is told to stop. */
+/** Writes and searches rows sequentially through a coordinator until it is closed. */
 public final class Traffic implements AutoCloseable {
 
-    /** Enough to meet any gap; more requests would take the processor from nodes that start. */
+    /** Short enough to detect any gap in service. More requests would take CPU from starting nodes. */
     private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
 
     private final Supplier<Api> api;
@@ -30,7 +30,11 @@ public final class Traffic implements AutoCloseable {
         this(coordinator::api, collection);
     }
 
-    /** @param api asked anew for each request */
+    /**
+     * Starts the traffic.
+     *
+     * @param api called for each request, so the target can change
+     */
     public Traffic(Supplier<Api> api, Map<String, ?> collection) {
         this.api = api;
         this.collection = collection;
@@ -66,12 +70,16 @@ public final class Traffic implements AutoCloseable {
         return requests;
     }
 
-    /** The longest that a request waited. */
+    /** Returns the longest request latency. */
     public Duration longest() {
         return longest;
     }
 
-    /** Ends it. @throws AssertionError if a request failed */
+    /**
+     * Stops the traffic.
+     *
+     * @throws AssertionError if a request failed
+     */
     @Override
     public void close() {
         stopping = true;

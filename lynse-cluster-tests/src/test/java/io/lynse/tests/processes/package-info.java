@@ -1,4 +1,4 @@
-/** Real processes, started as shipped through {@code bin/lynse}: started, killed, restarted, and always cleaned up. */
+/** End-to-end tests. They start real processes through {@code bin/lynse}, kill and restart them, and always clean them up. */
 @NullMarked
 package io.lynse.tests.processes;
 

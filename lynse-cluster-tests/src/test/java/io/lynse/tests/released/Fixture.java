@@ -19,14 +19,14 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An unpacked archive of {@code make_fixtures.py}.
+ * An unpacked archive created by {@code make_fixtures.py}.
  *
- * @param folder   contains the data directories that the release left when it was killed
- * @param expected the state of each node before the kill, and requests with the release's responses
+ * @param folder contains the data directories that the released build left when it was killed
+ * @param expected the state of each node before the kill, and requests with the released build's responses
  */
 record Fixture(Path folder, JsonNode expected) {
 
-    /** The folders under {@code released/}, one for each format version. */
+    /** The directories under {@code released/}, one for each format version. */
     static final List<String> VERSIONS = List.of("v1");
 
     private static final String DATABASE = "released";

@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Compares what the current build offers with a list of released names, one per line. */
+/** Checks that the current build still offers every name in a list of released names, one per line. */
 final class Pins {
 
     static final Path FOLDER = Repository.root().resolve("lynse-cluster-tests/src/test/resources/released");

@@ -25,7 +25,7 @@ final class ServerInterfaces {
         return names;
     }
 
-    /** Returns {@code METHOD /path} for each route. The servlets beside the dispatcher accept only POST. */
+    /** Returns {@code METHOD /path} for each route. The servlets other than the dispatcher accept only POST. */
     static Set<String> routes(Server server) {
         var routes = new TreeSet<String>();
         for (var mapping : server.context().getBeansOfType(RequestMappingInfoHandlerMapping.class).values()) {

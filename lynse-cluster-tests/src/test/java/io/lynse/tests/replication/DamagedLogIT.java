@@ -14,12 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A byte of the log was altered that the primary itself needs no more: its replica is behind, and nobody else could lead. */
+/** A byte is corrupt in a part of the primary's log that only its lagging replica needs. No other member can become the primary. */
 class DamagedLogIT {
 
     private static final int ROWS_AT_ONCE = 500;
-    private static final int DIMENSION = 1024; // 2 MB
-    private static final int BEHIND_THE_FIRST = 3_000_000; // bytes of the log
+    private static final int DIMENSION = 1024; // 2 MB per batch
+    private static final int BEHIND_THE_FIRST = 3_000_000; // a byte offset in the log, after the first batch
 
     @TempDir
     Path folder;
@@ -41,7 +41,7 @@ class DamagedLogIT {
         replica.stop();
         while (Files.notExists(segment(3))) write();
         primary.engine().checkpoint();
-        assertThat(primary.engine().log().firstLsn()).as("kept for the replica").isEqualTo(new Lsn(1));
+        assertThat(primary.engine().log().firstLsn()).as("the log is retained for the replica").isEqualTo(new Lsn(1));
     }
 
     @AfterEach

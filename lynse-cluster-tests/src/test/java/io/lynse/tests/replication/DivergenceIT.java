@@ -31,14 +31,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Members hold their rows against each other. A state that was written wrong is planted on the way to a replica: it takes another row than
- * its primary has sent, and everything there fits its checksums.
- */
+/** Tests the comparison of rows between members. Divergence is injected by modifying an entry on its way to a replica, so the replica stores a different row with valid checksums. */
 class DivergenceIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
-    static final long SPOILT = 100; // its first component is one more
+    static final long SPOILT = 100; // the first component of this row's vector is its id plus one
 
     @TempDir
     Path folder;
@@ -113,7 +110,7 @@ class DivergenceIT {
         RealGroup group = agreeing(2);
         RealNode primary = group.nodes.getFirst();
         agree(group, primary);
-        // Four times as long as it is between two entries. A member that stood still is greeted anew, and compared once more.
+        // Four times the interval between checksum entries. A member that stalls reconnects, which causes one more comparison.
         var last = new AtomicReference<>(Lsn.NONE);
         await().during(Duration.ofSeconds(4)).atMost(LONG).until(() -> {
             Lsn now = primary.engine().lastLsn();
@@ -121,7 +118,7 @@ class DivergenceIT {
         });
     }
 
-    /** A group whose members have compared a row, and agreed: from then on each is a witness. */
+    /** Starts a group and waits until its members have compared a row and agreed. From then on, each member's checksums count in a vote. */
     private RealGroup agreeing(int members) {
         var group = new RealGroup(folder, FreePorts.find(members), settings -> settings, Durability.DEFAULT);
         begun = group;
@@ -134,7 +131,7 @@ class DivergenceIT {
         return group;
     }
 
-    /** Until all have said that they have the same, at an entry behind everything that is in the log now. */
+    /** Waits until all members have reported equal checksums at or after the current end of the log. */
     private static void agree(RealGroup group, RealNode primary) {
         Lsn last = primary.engine().lastLsn();
         await().atMost(LONG).until(() -> report(group, primary).agreed().compareTo(last) >= 0);
@@ -144,16 +141,16 @@ class DivergenceIT {
         return node.see(group.view());
     }
 
-    /** A row is written, and that member gets another number in it. */
+    /** Writes a row that the given member receives with a different value. */
     private static void spoil(RealGroup group, RealNode wrong) {
         RealNode primary = group.nodes.getFirst();
         primary.alterTowards(wrong, DivergenceIT::spoilt);
         Lsn written = group.add(primary, SPOILT).join().lsn();
-        await().atMost(LONG).until(() -> RealGroup.reached(wrong, written)); // a stale one is not waited for
+        await().atMost(LONG).until(() -> RealGroup.reached(wrong, written)); // the write does not wait for an out-of-sync replica
         primary.alterTowards(wrong, message -> message);
     }
 
-    /** If it brings that row. */
+    /** Modifies the message if it carries the row {@link #SPOILT}. */
     static MemberMessage spoilt(MemberMessage message) {
         if (!message.hasFrame() || message.getFrame().getEntryType() != EntryType.WRITE_ROWS_VALUE) return message;
         byte[] entry = message.getFrame().getData().toByteArray();
@@ -164,12 +161,12 @@ class DivergenceIT {
         return message.toBuilder().setFrame(message.getFrame().toBuilder().setData(ByteString.copyFrom(entry))).build();
     }
 
-    /** Of the last row. */
+    /** Returns the vector of the last row. */
     static ByteBuffer vector(RealNode node) {
         return node.engine().read(RealGroup.COLLECTION, new RowSelection.Tail(1), true, false).vectors().data();
     }
 
-    /** Rows come, are marked, come back and go for good. */
+    /** Inserts, deletes, restores and compacts rows. */
     private static void change(RealGroup group, RealNode primary, long firstId) {
         primary.write(group.fence(), group.rows(firstId, 200, 2)).join();
         mark(group, primary, Ids.range(firstId, 100), true);

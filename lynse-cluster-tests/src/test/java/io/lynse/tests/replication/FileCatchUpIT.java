@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** A member whose log cannot go on from the primary's, or whose copy is bad, fills itself again from files, and nobody does anything about it. */
+/** Tests that a member is rebuilt from a snapshot automatically if it cannot catch up from the primary's log, or if its data is corrupt. */
 class FileCatchUpIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -74,7 +74,7 @@ class FileCatchUpIT {
         rows += count;
     }
 
-    /** Until the log does not reach back to the replica's any more. */
+    /** Writes and checkpoints until the primary has trimmed the entries that the replica needs next. */
     private void leaveBehind() {
         Lsn reached = primary.engine().lastLsn();
         await().atMost(LONG).until(() -> {
@@ -88,7 +88,7 @@ class FileCatchUpIT {
         ReplicationIT.active(group);
         ReplicationIT.settled(group, rows);
         assertThat(replica.engine().storage().abandonment()).isNull();
-        assertThat(replica.engine().log().firstLsn()).as("begins where a checkpoint does").isGreaterThan(new Lsn(1));
+        assertThat(replica.engine().log().firstLsn()).as("the log starts at the snapshot's checkpoint").isGreaterThan(new Lsn(1));
         await().atMost(LONG).untilAsserted(() -> assertThat(replica.directory().resolve("incoming")).doesNotExist());
     }
 
@@ -154,10 +154,10 @@ class FileCatchUpIT {
         refilled();
     }
 
-    /** A disk that alters what it keeps says nothing: the node reads it again all the time. */
+    /** Disk corruption is silent, so only the background scrub can find it. */
     @Test
     void aRowThatWasAlteredOnAReplicasDiskIsFoundAndRepaired() throws IOException {
-        ReplicationIT.settled(group, rows); // a checkpoint before that has no row to alter
+        ReplicationIT.settled(group, rows); // an earlier checkpoint would have no row to corrupt
         replica.engine().checkpoint();
         ReplicatedLog before = replica.engine().log();
         AlteredFile.largestOf(replica.directory().resolve("collections"));
@@ -190,12 +190,12 @@ class FileCatchUpIT {
         return all.vectors().data();
     }
 
-    /** The replica is lost for good while the metadata still calls it active. */
+    /** The replica is lost permanently while the metadata still lists it as in sync. */
     @Test
     void aPrimaryThatRestartsWithoutACollectionLeadsOnAndFillsOthersOnceThatIsDropped() throws IOException {
-        leaveBehind(); // its log alone could fill nobody
+        leaveBehind(); // so that no replica can be restored from the log alone
         ReplicationIT.active(group);
-        primary.stop(); // first: it must not see the other one go
+        primary.stop(); // first, so that it does not see the replica stop
         replica.stop();
         FileSystemUtils.deleteRecursively(replica.directory());
         AlteredFile.largestOf(primary.directory().resolve("collections"));

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's metadata in memory, decided by the real rules; it can be made silent. */
+/** In-memory cluster metadata that applies the production rules. A test can make it unavailable. */
 final class MetadataRegister implements GroupMetadata {
 
     private ClusterImage image;
@@ -31,7 +31,11 @@ final class MetadataRegister implements GroupMetadata {
         silent = is;
     }
 
-    /** @throws LynseException if it is refused */
+    /**
+     * Applies a command.
+     *
+     * @throws LynseException if the command is rejected
+     */
     synchronized void decide(Command command) {
         switch (Decision.decide(image, command)) {
             case Decision.Accepted(List<MetadataRecord> records) -> records.forEach(record -> image = image.apply(record));
@@ -41,11 +45,11 @@ final class MetadataRegister implements GroupMetadata {
 
     @Override
     public synchronized CompletableFuture<ShardGroupImage> ask(List<String> owners, ShardGroupId group, @Nullable Command command) {
-        if (silent) return CompletableFuture.failedFuture(new IllegalStateException("nobody answers"));
+        if (silent) return CompletableFuture.failedFuture(new IllegalStateException("the metadata is unavailable"));
         try {
             if (command != null) decide(command);
         } catch (LynseException refused) {
-            // What follows from it is read.
+            // The caller sees the outcome in the returned image.
         }
         return CompletableFuture.completedFuture(image.group(group));
     }

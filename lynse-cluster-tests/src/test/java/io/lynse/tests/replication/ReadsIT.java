@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may be read, and what a reader sees there, on real nodes. */
+/** Tests which members serve reads, and what those reads see, on real nodes. */
 class ReadsIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -42,7 +42,7 @@ class ReadsIT {
         for (int id = 0; id < 200; id++) {
             Lsn lsn = group.add(primary, id).join().lsn();
             for (RealNode node : group.nodes) {
-                // One that stood still for a second refuses until it is confirmed again.
+                // A member that stalled for a second rejects reads until it is confirmed again.
                 await().atMost(LONG).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(LynseException.class).untilAsserted(() -> node.read(group.fence(), Consistency.DEFAULT));
                 assertThat(node.engine().appliedLsn()).as(node.uri).isGreaterThanOrEqualTo(lsn);
             }
@@ -70,7 +70,7 @@ class ReadsIT {
                 assertThat(refused.error()).isInstanceOf(LynseError.NotPrimary.class));
     }
 
-    /** The one exception of default reads, and none of strong ones. */
+    /** A deposed primary that has not learned of the new epoch still serves default reads, but never strong reads. */
     @Test
     void aPrimaryThatWasFollowedUnawaresTellsNoStrongRead() {
         RealGroup group = started(2);
@@ -78,7 +78,7 @@ class ReadsIT {
         RealNode second = group.nodes.getLast();
         Fence old = group.fence();
         first.read(old, Consistency.STRONG);
-        group.metadata.silent(true); // it would ask why the other does not answer
+        group.metadata.silent(true); // otherwise the old primary would look up the new epoch when its replica stops responding
         first.cutTowards(second, true);
         second.cutTowards(first, true);
         group.promote(second);
@@ -89,7 +89,7 @@ class ReadsIT {
         assertThatThrownBy(() -> second.read(old, Consistency.STRONG)).isInstanceOf(LynseException.class);
     }
 
-    /** Nothing is written, so nobody else notices that it is gone. */
+    /** There are no writes, so only the read can detect that the replica is down. */
     @Test
     void aStrongReadGoesOnWithoutAReplicaThatIsGone() {
         RealGroup group = started(2);

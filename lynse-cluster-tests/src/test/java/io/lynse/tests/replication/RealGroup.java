@@ -36,7 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A shard group of real nodes. The test is its coordinator: it shows views and promotes. The first node is its first primary, all others begin stale. */
+/** A shard group of real nodes. The test acts as the coordinator: it sends assignments and promotes members. The first node is the initial primary, and all others start out of sync. */
 final class RealGroup implements AutoCloseable {
 
     static final ShardGroupId ID = new ShardGroupId("sg0");
@@ -72,7 +72,7 @@ final class RealGroup implements AutoCloseable {
         return new Fence(ID, image().epoch());
     }
 
-    /** Every node that runs is shown the group as it is now. */
+    /** Sends the current assignment to every running node. */
     void show() {
         for (RealNode node : nodes) if (node.isUp()) node.see(view());
     }
@@ -96,14 +96,14 @@ final class RealGroup implements AutoCloseable {
         metadata.decide(new Command.Promote(ID, node.identity(), image().epoch(), image().epoch()));
     }
 
-    /** Makes the collection, of two dimensions. */
+    /** Creates the database and the collection. */
     void create(RealNode primary) {
         primary.write(fence(), entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build().toByteString().asReadOnlyByteBuffer())).join();
         var create = CreateCollection.newBuilder().setDatabase("db").setCollection("c").setCollectionId(COLLECTION.value()).setElementType(Wire.elementType(ElementType.FLOAT32));
         primary.write(fence(), entry(EntryType.CREATE_COLLECTION, create.build().toByteString().asReadOnlyByteBuffer())).join();
     }
 
-    /** An entry that adds rows from that id on. */
+    /** Returns an entry that adds rows with ids starting at {@code firstId}. */
     ParsedEntry rows(long firstId, int count, int dimension) {
         UUID id = UUID.randomUUID();
         byte[] writeId = ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();

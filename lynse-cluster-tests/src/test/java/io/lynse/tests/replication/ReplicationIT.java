@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What DESIGN 4 promises of a shard group, on real nodes. */
+/** Tests the guarantees of a shard group on real nodes. */
 class ReplicationIT {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -52,7 +52,7 @@ class ReplicationIT {
         int replicasHadIt = 0;
         for (long id = 0; id < 200; id++) {
             Lsn lsn = group.add(primary, id).join().lsn();
-            // One that stood still for a second is stale, and was not waited for.
+            // A replica that stalled for a second is out of sync, and the write did not wait for it.
             assertThat(primary.engine().log().durableLsn()).isGreaterThanOrEqualTo(lsn);
             for (RealNode replica : group.nodes.subList(1, 3)) {
                 if (group.state(replica) != ReplicaState.ACTIVE) continue;
@@ -75,16 +75,16 @@ class ReplicationIT {
         CompletableFuture<ReplicaState> then = write.thenApply(_ -> group.state(replica));
         await().atMost(LONG).until(() -> primary.engine().log().durableLsn().equals(primary.engine().lastLsn()));
         await().during(Duration.ofSeconds(3)).atMost(LONG).until(() -> !write.isDone());
-        assertThat(primary.ids(RealGroup.COLLECTION)).as("not committed, so not seen").isEmpty();
+        assertThat(primary.ids(RealGroup.COLLECTION)).as("an uncommitted write is not visible").isEmpty();
 
         group.metadata.silent(false);
-        assertThat(then.join()).as("when it was acknowledged").isEqualTo(ReplicaState.STALE);
+        assertThat(then.join()).as("the replica's state when the write was acknowledged").isEqualTo(ReplicaState.STALE);
         primary.cutTowards(replica, false);
         active(group);
         settled(group, 1);
     }
 
-    /** Where no other member leads in time. Nothing is decided here, so it is committed by both or not at all. */
+    /** Covers a shutdown in which no other member takes over in time. The metadata is unavailable, so the write can commit only if both members have it. */
     @Test
     void whatAPrimaryTookBeforeItsPortClosedIsStillAcknowledgedByItsReplica() throws InterruptedException {
         RealGroup group = started(2);
@@ -123,7 +123,7 @@ class ReplicationIT {
         first.stop();
         group.promote(second);
         group.show();
-        // It must reach the third one first, and refuses after a second.
+        // The new primary must first reach the third member, and rejects the read if that takes more than a second.
         await().atMost(LONG).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(LynseException.class)
                 .untilAsserted(() -> second.read(group.fence(), Consistency.DEFAULT));
         assertThat(second.ids(RealGroup.COLLECTION)).hasSize(50);
@@ -148,7 +148,7 @@ class ReplicationIT {
         first.cutTowards(second, true);
         CompletableFuture<Applied> lost = first.write(old, group.rows(100, 1, 2));
         await().atMost(LONG).until(() -> first.engine().log().durableLsn().equals(first.engine().lastLsn()));
-        group.promote(second); // before the first can have it marked stale
+        group.promote(second); // before the old primary can remove it from the in-sync set
         group.metadata.silent(false);
         second.see(group.view());
         for (long id = 1; id < 5; id++) group.add(second, id).join();
@@ -205,7 +205,7 @@ class ReplicationIT {
         primary.start();
         group.show();
         assertThatThrownBy(() -> group.add(primary, 1).join()).hasMessageContaining("promoted anew");
-        assertThatThrownBy(() -> primary.read(group.fence(), Consistency.DEFAULT)).as("an active replica may lead by now").hasMessageContaining("promoted anew");
+        assertThatThrownBy(() -> primary.read(group.fence(), Consistency.DEFAULT)).as("an in-sync replica may have been promoted in the meantime").hasMessageContaining("promoted anew");
         group.promote(primary);
         group.show();
         group.add(primary, 1).join();
@@ -235,7 +235,7 @@ class ReplicationIT {
         settled(group, 30);
     }
 
-    /** Both are down, and the one that lacks writes starts first: nobody is there who knows better. */
+    /** Both members are down, and the one that lacks writes starts first, so nothing can detect that it is outdated. */
     @Test
     void aPrimaryOnAnOlderCopyOfItsDirectoryMakesWayForTheReplicaThatHasEverything() {
         RealGroup group = started(2);
@@ -264,7 +264,7 @@ class ReplicationIT {
         await().atMost(LONG).until(() -> primary.see(null).copy() == CopyState.LOST);
         assertThat(group.state(replica)).isEqualTo(ReplicaState.ACTIVE);
 
-        group.promote(replica); // as a coordinator does when a primary's copy is lost
+        group.promote(replica); // as a coordinator does when the primary reports its data as lost
         group.show();
         active(group);
         settled(group, 30);
@@ -299,7 +299,7 @@ class ReplicationIT {
         RealGroup group = unseen(2, new Durability(true, 2));
         RealNode primary = group.nodes.getFirst();
         RealNode replica = group.nodes.getLast();
-        primary.cutTowards(replica, true); // else it may be active before the refusal
+        primary.cutTowards(replica, true); // otherwise the replica could join the in-sync set before the write is rejected
         group.show();
         Throwable refused = catchThrowable(() -> group.create(primary));
         assertThat(refused).hasMessageContaining("has 1 active members, min_active_members is 2");
@@ -310,13 +310,13 @@ class ReplicationIT {
         primary.cutTowards(replica, true);
         CompletableFuture<Applied> write = group.add(primary, 1);
         await().during(Duration.ofSeconds(3)).atMost(LONG).until(() -> !write.isDone());
-        assertThat(group.state(replica)).as("still counted: with fewer nothing is acknowledged").isEqualTo(ReplicaState.ACTIVE);
+        assertThat(group.state(replica)).as("the replica stays in the in-sync set, which is at its minimum size").isEqualTo(ReplicaState.ACTIVE);
         primary.cutTowards(replica, false);
         write.join();
         settled(group, 1);
     }
 
-    /** The replica is lost for good, and an operator has writes go on without it. */
+    /** The replica is lost permanently, and an operator lets writes continue without it. */
     @Test
     void aLowerMinimumHoldsForTheWriteThatWaitsToo() {
         RealGroup group = begun(2, new Durability(true, 2));
@@ -347,7 +347,7 @@ class ReplicationIT {
         return group;
     }
 
-    /** Its nodes do not know yet that they are members. */
+    /** Starts a group whose nodes have not received an assignment yet. */
     private RealGroup unseen(int nodes, Durability durability) {
         var group = new RealGroup(folder.resolve("group" + groups.size()), FreePorts.find(nodes), settings -> settings, durability);
         groups.add(group);
@@ -359,7 +359,7 @@ class ReplicationIT {
         group.show();
     }
 
-    /** All have the same rows. */
+    /** Waits until all members have applied the whole log, and checks that they have the same rows. */
     static void settled(RealGroup group, int rows) {
         Lsn last = group.nodes.stream().map(node -> node.engine().lastLsn()).max(Lsn::compareTo).orElseThrow();
         await().atMost(LONG).until(() -> group.nodes.stream().allMatch(node -> RealGroup.reached(node, last)));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What a coordinator tells operators of a real group whose members have different rows, or do not reach each other. */
+/** Tests what a coordinator reports about a real group whose members diverge or cannot reach each other. */
 class TroubledMembersIT {
 
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -40,7 +40,7 @@ class TroubledMembersIT {
     Path folder;
 
     private final OwnerCalls metadata = new OwnerCalls(NodeChannels.bearing(KEY, Tls.NONE));
-    @SuppressWarnings("NullAway.Init") // every test begins by start
+    @SuppressWarnings("NullAway.Init") // every test calls start() first
     private RealNode primary;
     @SuppressWarnings("NullAway.Init")
     private RealNode replica;
@@ -49,7 +49,11 @@ class TroubledMembersIT {
     @SuppressWarnings("NullAway.Init")
     private Api api;
 
-    /** @param primaryOwns whether the primary keeps the metadata; else the replica does, and can see to the group without the primary */
+    /**
+     * Starts the cluster.
+     *
+     * @param primaryOwns whether the primary stores the metadata; otherwise the replica does, and the metadata stays available without the primary
+     */
     private void start(Durability durability, boolean primaryOwns) {
         List<Integer> ports = FreePorts.find(2);
         primary = node(ports.getFirst());
@@ -97,7 +101,7 @@ class TroubledMembersIT {
         primary.alterTowards(replica, DivergenceIT::spoilt);
         write(DivergenceIT.SPOILT);
         Lsn spoilt = primary.engine().lastLsn();
-        await().atMost(LONG).until(() -> RealGroup.reached(replica, spoilt)); // a stale one is not waited for
+        await().atMost(LONG).until(() -> RealGroup.reached(replica, spoilt)); // the write does not wait for an out-of-sync replica
         primary.alterTowards(replica, UnaryOperator.identity());
         await().atMost(LONG).until(() -> differs() == 1);
         assertThat(troubles()).contains(replica.uri + " and its primary have different rows");
@@ -108,7 +112,7 @@ class TroubledMembersIT {
         assertThat(DivergenceIT.vector(replica)).isEqualTo(DivergenceIT.vector(primary));
     }
 
-    /** It lets the others in, and they do not take its own key: the change of keys was ended too soon. */
+    /** Simulates a key rotation that was finished too early: the replica accepts the others' key, but they reject its key. */
     @Test
     void whoDoesNotGetThroughToAnotherMemberIsNamedWithTheReason() throws IOException {
         startActive();
@@ -122,7 +126,7 @@ class TroubledMembersIT {
         await().atMost(LONG).until(() -> !troubles().contains("cannot reach"));
     }
 
-    /** The metadata goes on calling it active, as no write may be acknowledged without it. */
+    /** The dead member stays in the in-sync set, because no write may be acknowledged without it. */
     @Test
     void whereWritesMayNotGoOnWithoutAMemberThatDiedTheyAreRefusedAndItIsNamed() throws IOException {
         startActive();
@@ -138,7 +142,7 @@ class TroubledMembersIT {
         });
     }
 
-    /** As a cluster is that was formed with {@code write_mirror_replicas} false. */
+    /** Corresponds to a cluster that was formed with {@code write_mirror_replicas} set to false. */
     @Test
     void whereWritesWaitForNobodyAReplicaFollowsAndIsNotPromoted() throws IOException {
         start(Durability.ASYNC, false);
@@ -179,7 +183,7 @@ class TroubledMembersIT {
         await().atMost(LONG).until(() -> group().at("/replicas/0/state").asString().equals("active"));
     }
 
-    /** The metric of the replica. */
+    /** Returns the replica's {@code lynse_replica_differs} metric. */
     private double differs() throws IOException {
         String metric = "lynse_replica_differs{group=\"sg0\",node=\"" + replica.uri + "\"} ";
         return api.get("/metrics").orFail("/metrics").text().lines()

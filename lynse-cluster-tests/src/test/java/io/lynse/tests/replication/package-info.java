@@ -1,4 +1,4 @@
-/** Shard groups of real nodes: real logs, disks and gRPC, in one process. */
+/** Tests of shard groups with real logs, disks and gRPC, all in one process. */
 @NullMarked
 package io.lynse.tests.replication;
 

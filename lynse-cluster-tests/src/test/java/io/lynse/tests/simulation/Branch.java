@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One history of a group: what was committed, in order. There is one, until an operator promotes by force a member that lacks a part of it. */
+/** One history of a group: its committed entries, in order. A group has a single history until an operator force-promotes a member that lacks part of it. */
 final class Branch {
 
     private static final long DELETED = Long.MIN_VALUE;
@@ -20,10 +20,14 @@ final class Branch {
     private final long inherited;
     private final List<SimEntry> committed = new ArrayList<>();
     private final SimRows rows = new SimRows();
-    private final Map<Integer, TreeMap<Long, Long>> versions = new HashMap<>(); // key -> LSN -> value; DELETED: none
-    private final Set<Long> written = new HashSet<>(); // values, each of one request
+    private final Map<Integer, TreeMap<Long, Long>> versions = new HashMap<>(); // key -> LSN -> value, or DELETED
+    private final Set<Long> written = new HashSet<>(); // each value belongs to exactly one request
 
-    /** @param since the epoch of the forced promotion that began it */
+    /**
+     * Creates a branch.
+     *
+     * @param since the epoch of the forced promotion that started it
+     */
     Branch(Epoch since, List<SimEntry> inherited) {
         this.since = since;
         this.inherited = inherited.size();
@@ -34,7 +38,7 @@ final class Branch {
         return since;
     }
 
-    /** What it shares with the branch before it, and was on disk when it began: nothing of that may be lost. */
+    /** Returns the number of entries that this branch shares with the previous one. They were on disk when it started, and must never be lost. */
     long inherited() {
         return inherited;
     }
@@ -55,7 +59,7 @@ final class Branch {
         return lsn <= size() && entry(lsn).same(entry);
     }
 
-    /** The beginning of what is on that disk that is committed here. */
+    /** Returns the longest prefix of this branch that is durable on the disk. */
     List<SimEntry> shared(SimDisk disk) {
         int shared = 0;
         while (shared < Math.min(size(), disk.durable()) && disk.entry(shared + 1).same(entry(shared + 1))) shared++;
@@ -68,12 +72,12 @@ final class Branch {
         if (entry.isChecksum()) return;
         SimEntry.Done outcome = rows.apply(lsn, entry);
         boolean wrote = outcome.done() && entry.change().kind() != SimEntry.Kind.DELETE && Objects.requireNonNull(rows.results().get(entry.writeId())).lsn().value() == lsn;
-        if (wrote && !written.add(entry.change().value())) throw new Violation("nothing comes back", entry + " at " + lsn + " is written for the second time");
+        if (wrote && !written.add(entry.change().value())) throw new Violation("a write is applied at most once", entry + " at " + lsn + " is applied for the second time");
         Long value = rows.value(entry.change().key());
         versions.computeIfAbsent(entry.change().key(), _ -> new TreeMap<>()).put(lsn, value == null ? DELETED : value);
     }
 
-    /** @return null: there was no such row */
+    /** Returns the value of a row as of an LSN, or null if the row did not exist. */
     @Nullable Long value(int key, long lsn) {
         TreeMap<Long, Long> history = versions.get(key);
         Map.Entry<Long, Long> version = history == null ? null : history.floorEntry(lsn);

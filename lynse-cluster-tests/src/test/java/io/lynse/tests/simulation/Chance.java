@@ -2,17 +2,21 @@ package io.lynse.tests.simulation;
 
 import java.util.SplittableRandom;
 
-/** A source of chance of its own: what one part of the world draws does not change what another one gets. */
+/** An independent stream of random numbers. What one component draws does not affect any other component. */
 public final class Chance {
 
     private final SplittableRandom random;
 
-    /** @param whose name of the part */
+    /**
+     * Creates a stream.
+     *
+     * @param whose the component's name; it is part of the seed, so changing it changes every run
+     */
     Chance(long seed, String whose) {
         random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L ^ whose.hashCode() * 0xD1B54A32D192ED03L);
     }
 
-    /** Uniform in {@code [from, to)}. */
+    /** Returns a uniform value in {@code [from, to)}. */
     public long between(long from, long to) {
         return from >= to ? from : random.nextLong(from, to);
     }

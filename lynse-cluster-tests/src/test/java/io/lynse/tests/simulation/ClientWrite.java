@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request of a client: a row in one group, or one in each of several, every part with its own write id and retries. The client believes what
- * {@link PlantedBug#verdict} makes of the parts, and nothing else.
- */
+/** One client request, with one row in each of one or more groups. Each part has its own write id and retries. The client relies only on the combined result from {@link PlantedBug#verdict}. */
 final class ClientWrite {
 
-    /** @param group whose row it is */
+    /**
+     * One row of the request.
+     *
+     * @param group the group that stores the row
+     */
     record Row(SimGroup group, WriteId id, SimEntry.Change change) {}
 
     private final Simulation simulation;
@@ -27,7 +28,11 @@ final class ClientWrite {
     private final Runnable answered;
     private int open;
 
-    /** @param answered runs when the client was told, once */
+    /**
+     * Creates a request.
+     *
+     * @param answered runs once, when the client gets its response
+     */
     ClientWrite(Simulation simulation, List<Row> rows, Runnable answered) {
         this.simulation = simulation;
         this.rows = rows;
@@ -53,7 +58,7 @@ final class ClientWrite {
                 case Answer.Written _ -> null;
                 case Answer.Refused(var refusal) -> refusal;
                 case Answer.Unknown(String reason) -> new LynseError.OutcomeUnknown(reason);
-                case null, default -> throw new IllegalStateException("a write was answered by " + answers.get(i));
+                case null, default -> throw new IllegalStateException("unexpected response to a write: " + answers.get(i));
             };
             outcomes.add(new PartOutcome(new RowPartition.Part(rows.get(i).group.id, new int[] {i}), error));
         }
@@ -76,7 +81,7 @@ final class ClientWrite {
         simulation.world.trace(30 + fate.ordinal(), () -> "client: " + row.group.id + " " + row.id + " " + row.change + " " + fate + ", " + answer);
         switch (fate) {
             case WRITTEN -> {
-                if (!(answer instanceof Answer.Written(var lsn, var outcome))) throw new Violation("nothing is silently partial", row + " is said to be written: " + answer);
+                if (!(answer instanceof Answer.Written(var lsn, var outcome))) throw new Violation("a partial write is always reported", row + " was reported as written: " + answer);
                 row.group.ghost.acknowledged(row.id, row.change.value(), lsn.value(), ((SimEntry.Done) outcome).done());
                 row.group.checkActive();
             }

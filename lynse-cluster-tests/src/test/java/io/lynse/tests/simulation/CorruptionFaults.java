@@ -9,10 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Damages what is on disk, and is the person who decides when members differ and nobody can tell who is right. There always is
- * another active member whose copy is whole.
- */
+/** Corrupts stored data, and plays the operator who decides when members diverge and no majority exists. It always leaves another in-sync member with intact data. */
 final class CorruptionFaults {
 
     private final Simulation simulation;
@@ -20,7 +17,7 @@ final class CorruptionFaults {
     private final List<SimNode> nodes;
     private final Chance chance;
     private boolean over;
-    private long lastWrong; // no two rows are wrong in the same way: they would outvote the right one
+    private long lastWrong; // every corrupt value is unique, because two equal ones could outvote the correct one
     private final Set<SimGroup> called = new HashSet<>();
 
     CorruptionFaults(Simulation simulation, List<SimNode> nodes) {
@@ -51,11 +48,15 @@ final class CorruptionFaults {
         });
     }
 
-    /** @param evident whether the row's own hash tells; else it was written wrong, as by a mistake in applying */
+    /**
+     * Corrupts one row of a node.
+     *
+     * @param evident whether the row's own checksum detects it; otherwise it simulates a bug that applied an entry wrongly
+     */
     private void alter(SimNode node, boolean evident) {
         var keys = new ArrayList<>(node.rows().values().keySet());
         if (keys.isEmpty()) return;
-        int key = chance.of(0.5) ? keys.getLast() : keys.get(chance.below(keys.size())); // the last ones are seldom written
+        int key = chance.of(0.5) ? keys.getLast() : keys.get(chance.below(keys.size())); // the last keys are rarely overwritten
         long instead = --lastWrong;
         node.rows().alter(key, instead, evident);
         if (chance.of(0.5)) node.disk.alter(key, node.rows().value(key), instead, evident);
@@ -65,7 +66,7 @@ final class CorruptionFaults {
         node.note(50, () -> "has another row " + key + (evident ? ", against its hash" : ""));
     }
 
-    /** Its log cannot be read when it starts again. */
+    /** Makes the node's log unreadable for its next start. */
     private void ruin(SimNode node) {
         node.crash();
         node.group.damage.ruins(node);
@@ -75,7 +76,7 @@ final class CorruptionFaults {
         simulation.restartLater(node);
     }
 
-    /** Who looks at what members report decides, after a while, against those that are wrong. */
+    /** Receives a member's report. If it shows divergence, the operator marks the wrong members as corrupt after a delay. */
     void reports(SimNode node, MemberReport report) {
         node.group.damage.reports(node, report);
         Divergence divergence = report.divergence();

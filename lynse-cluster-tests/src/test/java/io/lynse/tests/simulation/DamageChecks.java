@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** What must hold of damaged copies and of those that only seem to be. */
+/** Checks the invariants about corruption, including that there are no false positives. */
 final class DamageChecks {
 
-    private final Map<Long, SimRows.Sum> right = new HashMap<>(); // by LSN of a checksum entry
-    private final Set<Long> differed = new HashSet<>(); // LSNs at which some member had another state
+    private final Map<Long, SimRows.Sum> right = new HashMap<>(); // by the LSN of the checksum entry
+    private final Set<Long> differed = new HashSet<>(); // the LSNs at which some member had a wrong checksum
     private final Set<MemberImage> ruined = new HashSet<>();
-    private final Map<String, Set<MemberImage>> told = new HashMap<>(); // by primary: who has said that its copy is damaged, and nothing else since
+    private final Map<String, Set<MemberImage>> told = new HashMap<>(); // by primary: the members whose latest message reported corruption
 
     private final FoundInTime foundInTime;
 
@@ -27,17 +27,17 @@ final class DamageChecks {
         foundInTime = new FoundInTime(world);
     }
 
-    /** The state that the committed entries make, at a checksum entry. */
+    /** Records the correct checksum at a committed checksum entry. */
     void committed(long lsn, SimRows rows) {
         right.put(lsn, rows.sum());
     }
 
-    /** Another history goes on from here: entries behind are written anew. */
+    /** Discards the checksums after {@code kept}, because a new history branch overwrites those entries. */
     void forks(long kept) {
         right.keySet().removeIf(lsn -> lsn > kept);
     }
 
-    /** A member sums its state up. */
+    /** Records a checksum that a member has computed. */
     void sums(SimNode node, long lsn, SimRows.Sum sum) {
         boolean isRight = sum.equals(right.get(lsn));
         if (!isRight) differed.add(lsn);
@@ -47,41 +47,49 @@ final class DamageChecks {
     void reports(SimNode node, MemberReport report) {
         Divergence divergence = report.divergence();
         if (divergence != null && !differed.contains(divergence.lsn().value())) {
-            throw new Violation("only what differs is reported", node.address + " says it differs: " + divergence);
+            throw new Violation("only real divergence is reported", node.address + " reports divergence: " + divergence);
         }
         if (divergence != null) foundInTime.reported();
     }
 
     void givesUp(SimNode node, String reason) {
         foundInTime.found(node);
-        if (!node.disk.wasDamaged()) throw new Violation("only a damaged copy is given up", node.address + ": " + reason);
+        if (!node.disk.wasDamaged()) throw new Violation("only corrupt data is marked for rebuild", node.address + ": " + reason);
     }
 
     void installs(SimNode node, SimDisk files) {
         ruined.remove(node.identity());
         foundInTime.found(node);
-        if (files.showsDamage()) throw new Violation("files are what was written", node.address + " installs damaged ones");
+        if (files.showsDamage()) throw new Violation("a corrupt snapshot is never installed", node.address + " installs corrupt files");
     }
 
-    /** @param copies what the members said of theirs, by address, when that was decided */
+    /**
+     * Checks a decision to promote a member.
+     *
+     * @param copies the members' reports at the time of the decision, by URI
+     */
     void promotes(ShardGroupImage group, MemberImage candidate, Map<String, MemberReport> copies) {
         CopyState copy = Objects.requireNonNull(copies.get(candidate.uri())).copy();
         boolean mayLead = copy == CopyState.WHOLE || copy == CopyState.DAMAGED && candidate.equals(group.primary());
-        if (!mayLead) throw new Violation("a damaged copy is not promoted", candidate + " has said that its copy is " + copy.text());
+        if (!mayLead) throw new Violation("a corrupt replica is not promoted", candidate + " reported its data as " + copy.text());
     }
 
-    /** A fault took everything from a member. Nobody can know, until it has started and said so. */
+    /** Records that a fault destroyed a member's data. The cluster cannot know this until the member restarts and reports it. */
     void ruins(SimNode node) {
         ruined.add(node.identity());
     }
 
-    /** A process has started there. @param copy what it knows of its copy */
+    /**
+     * Records that a process started on the node.
+     *
+     * @param copy the data integrity that the process reports
+     */
     void starts(SimNode node, CopyState copy) {
         told.remove(node.address);
         if (copy == CopyState.WHOLE) ruined.remove(node.identity());
     }
 
-    /** Whether a fault took everything from that member, it knows it or has not started since, and nothing took the place yet. */
+    /** Returns whether a member is exempt from having all writes: a fault destroyed its data, it has reported that or has not restarted yet, and it has not been rebuilt. */
     boolean excuses(MemberImage member) {
         return ruined.contains(member);
     }
@@ -94,7 +102,7 @@ final class DamageChecks {
 
     void proposes(SimNode node, Command command) {
         if (command instanceof Command.MarkActive active && told.getOrDefault(node.address, Set.of()).contains(active.member())) {
-            throw new Violation("a damaged copy is not counted in", node.address + " proposes " + active);
+            throw new Violation("a corrupt replica does not join the in-sync set", node.address + " proposes " + active);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.lynse.model.NodeId;
 import io.lynse.shard.membership.Standing;
 import java.util.List;
 
-/** What happens to disks. Never destroys the last one that has everything: nobody promises anything about that. */
+/** Injects disk faults. It never destroys the last disk with all committed writes, because no guarantee covers that. */
 final class DiskFaults {
 
     /** Restoring a disk takes longer than any probe result or metadata command about the node stays in flight. */
@@ -25,14 +25,14 @@ final class DiskFaults {
         faults.mend(lasts, () -> node.slowDisk(false));
     }
 
-    /** A force fails: what is on disk beyond the one before is unknown, and somebody restarts the process in time. */
+    /** Makes an fsync fail. The disk's content after the previous fsync is then unknown, and the process is restarted later. */
     void fail(SimNode node, long lasts) {
         if (!node.isUp()) return;
         node.failDisk();
         faults.mend(lasts, () -> faults.crash(node));
     }
 
-    /** The disk is replaced by an empty one. */
+    /** Replaces the disk with an empty one. */
     void wipe(SimNode node) {
         if (!node.group.spares(node)) return;
         node.crash();
@@ -72,10 +72,10 @@ final class DiskFaults {
         }
     }
 
-    /** Replaces the disk if the product promises to notice: another in-sync member has the lost writes, or the floor shows them. */
+    /** Replaces the disk if the product guarantees detection: another in-sync member has the lost writes, or the floor LSN reveals them. */
     private void swapIn(SimNode node, SimDisk copy, long lasts) {
         SimDisk current = node.disk;
-        // A copy from an earlier epoch has lost its fence, and two old copies can witness each other (docs/replication.md).
+        // A copy from an earlier epoch has lost its fence, and two old copies can act as each other's witness (docs/replication.md).
         boolean sameFence = copy.standing.seen().equals(current.standing.seen()) && copy.standing.led().equals(current.standing.led());
         if (!copy.node.equals(current.node) || !sameFence || node.group.nodes.stream().anyMatch(one -> one.disk.isRolledBack())) return;
         boolean spared = node.group.spares(node);
@@ -88,7 +88,7 @@ final class DiskFaults {
         if (!spared) faults.mend(World.SECOND + lasts / 2, () -> putBack(node, copy, current));
     }
 
-    /** The group waits, so the operator puts the current disk back. */
+    /** Restores the current disk, as an operator would while the group is blocked. */
     private void putBack(SimNode node, SimDisk copy, SimDisk current) {
         if (node.disk != copy || !copy.isRolledBack() || !node.identity().equals(node.group.image().primary())) return;
         node.crash();
@@ -97,7 +97,7 @@ final class DiskFaults {
         node.start();
     }
 
-    /** The node starts on a copy of another one's disk, and so under its identity. An operator looks into it after a while. */
+    /** Starts the node on a copy of another node's disk, and thus with that node's identity. An operator intervenes later. */
     void copy(SimNode node, SimNode from, long lasts) {
         // If that identity has run at this address, its disk is an old copy of that member: see restore.
         if (node == from || node.hasHeld(from.disk.node) || !from.hasOwnDisk() || from.disk.givenUp() != null || !node.group.spares(node)) return;
@@ -107,9 +107,9 @@ final class DiskFaults {
         simulation.world.counts.copiedDisks++;
         faults.restartLater(node);
         faults.mend(World.SECOND + lasts, () -> {
-            if (node.hasOwnDisk()) return; // wiped meanwhile
+            if (node.hasOwnDisk()) return; // wiped in the meantime
             Standing.Place place = node.disk.standing.place();
-            boolean ofThisGroup = place != null && place.view().group().equals(node.group.id); // as it is now: it may be another copy
+            boolean ofThisGroup = place != null && place.view().group().equals(node.group.id); // check the current disk, which may be a different copy by now
             node.crash();
             if (ofThisGroup) node.adoptCopy(next);
             else node.wipe();

@@ -4,10 +4,14 @@ import io.lynse.metadata.MemberImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Breaks things at random and mends them again. Every kind of fault has its own chance, so that a new kind does not change when the others come. */
+/** Injects random faults and heals them again. Each kind has its own random stream, so adding a kind does not change when the others occur. */
 final class Faults {
 
-    /** What may go wrong, and how often beside the others. */
+    /**
+     * The kinds of fault, with their relative frequencies. Each name seeds that kind's random stream, so renaming a constant changes every run.
+     *
+     * <p>{@code CUT_OFF} isolates a node, and {@code CUT_BETWEEN} breaks one link. {@code MEET_AGAIN} lets a deposed primary reach a restarted member first. {@code IN_VAIN} makes two successive primaries append entries that cannot commit. {@code LONELY_LEADER} isolates the leading coordinator from a group. {@code FORCE} is a forced promotion.
+     */
     private enum Kind {
         CRASH(2), CRASH_PRIMARY(1), CRASH_MANY(1), PAUSE(1), CUT_OFF(1), CUT_OFF_PRIMARY(1), CUT_BETWEEN(1), SPLIT(2), MEET_AGAIN(2), IN_VAIN(1),
         METADATA_DOWN(1), METADATA_SLOW(1), COORDINATOR(1), LONELY_LEADER(1), SLOW_DISK(1), FAILED_DISK(0.5), WIPE(1), OLD_DISK(0.5), OLD_PRIMARY_DISK(1), COPIED_DISK(1), CLOCK(1), SUSPEND(0.5), FORCE(2);
@@ -19,13 +23,13 @@ final class Faults {
         }
     }
 
-    /** Each seed knows some kinds and not the others: they would hide what a few of them can do. */
+    /** The probability that a seed enables a kind. With all kinds enabled, some would mask the effects of others (swarm testing). */
     private static final double KNOWN = 0.75;
 
-    /** Few operators take losses. */
+    /** The probability that a seed enables forced promotions, which are rare in practice. */
     private static final double FORCES = 0.25;
 
-    /** Between two faults of one kind of weight 1, on average. */
+    /** The mean interval between two faults of a kind with weight 1. */
     private static final long GAP = 22 * World.SECOND;
 
     private final Simulation simulation;
@@ -68,7 +72,7 @@ final class Faults {
         });
     }
 
-    /** No fault, but it meets them midway. */
+    /** Starts a switchover. It is not a fault, but it must overlap with faults. */
     private void switchOver() {
         SimCoordinator leader = simulation.leader();
         if (leader != null && !leader.isPaused()) leader.switchOver(any(simulation.groups, general).id);
@@ -133,7 +137,7 @@ final class Faults {
         }
     }
 
-    /** An operator has lost patience: a member leads that may lack acknowledged writes. */
+    /** Simulates an operator who force-promotes a member that may lack acknowledged writes. */
     private void force(SimGroup group, Chance chance) {
         SimCoordinator leader = simulation.leader();
         List<MemberImage> candidates = group.candidates(chance.of(0.7));
@@ -149,7 +153,7 @@ final class Faults {
         else clock.setWall();
     }
 
-    /** The machine stands still, and its monotonic clock with it. */
+    /** Suspends a machine, which also stops its monotonic clock. */
     private void suspend(SimNode node, SimCoordinator coordinator, long lasts, boolean nodeIs) {
         if (nodeIs && node.isUp() && !node.isPaused()) {
             node.clock.suspend();
@@ -182,7 +186,7 @@ final class Faults {
     }
 
     private void cutOff(String address, long lasts, Chance chance) {
-        int way = chance.below(3); // 0: nothing comes, 1: nothing goes, 2: neither
+        int way = chance.below(3); // 0: inbound is blocked, 1: outbound is blocked, 2: both
         var others = new ArrayList<>(simulation.network.addresses());
         others.add("metadata");
         others.remove(address);
@@ -198,7 +202,7 @@ final class Faults {
         }));
     }
 
-    /** A primary that nobody hears is followed by another; then one that was restarted hears the old one before anybody else does. */
+    /** Isolates a primary until it is replaced, then lets it reach a restarted member before any other node. */
     private void meetAgain(SimNode old, SimNode other, long lasts) {
         if (old == other) return;
         var others = new ArrayList<>(simulation.network.addresses());
@@ -220,7 +224,7 @@ final class Faults {
         }));
     }
 
-    /** Two primaries in a row append what nobody else gets, and neither can go on alone. Then the first one leads again. */
+    /** Makes two successive primaries append entries that they can neither replicate nor commit alone. The first one then becomes the primary again. */
     private void inVain(SimGroup group, long lasts) {
         SimNode first = group.primary();
         for (SimNode one : group.nodes) {
@@ -250,7 +254,7 @@ final class Faults {
         });
     }
 
-    /** Two halves: the primary, perhaps a replica, and some coordinators on one side, the metadata and the rest on the other. */
+    /** Splits the network in two. The primary and a random subset of the processes are on one side, and the metadata and the rest are on the other. */
     private void split(String primary, long lasts, Chance chance) {
         var here = new ArrayList<String>();
         var there = new ArrayList<>(List.of("metadata"));
@@ -271,7 +275,7 @@ final class Faults {
     private void coordinator(SimCoordinator chosen, long lasts, Chance chance) {
         if (!chosen.isUp()) return;
         if (chance.of(0.4)) {
-            // Its image grows old, and it serves on.
+            // The coordinator keeps serving with a stale image.
             simulation.network.cut("metadata", chosen.address);
             mend(lasts, () -> simulation.network.heal("metadata", chosen.address));
         } else if (chance.of(0.5)) {

@@ -4,10 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * A wrong state is found within a bounded number of checksum entries. Counted are those that a member with the wrong state and one
- * with the right one came to at about the same time, so that their checksums could be held against each other.
- */
+/** Checks that divergence is detected within a bounded number of checksum entries. An entry counts only if a divergent member and a correct member reached it at about the same time, so that their checksums could be compared. */
 final class FoundInTime {
 
     private static final int MOST = 8;
@@ -25,23 +22,23 @@ final class FoundInTime {
 
     void sums(SimNode node, long lsn, boolean right) {
         Map<SimNode, Summed> here = byLsn.computeIfAbsent(lsn, _ -> new LinkedHashMap<>());
-        if (here.put(node, new Summed(world.now(), right)) != null) return; // once more, after a restart
+        if (here.put(node, new Summed(world.now(), right)) != null) return; // a repeated checksum after a restart
         if (right) missed.remove(node);
         here.forEach((other, summed) -> {
             if (summed.right == right || world.now() - summed.at > TOGETHER) return;
             SimNode wrong = right ? other : node;
             int entries = missed.merge(wrong, 1, Integer::sum);
             world.counts.missed = Math.max(world.counts.missed, entries);
-            if (entries > MOST) throw new Violation("damage is found", wrong.address + " has had another state for " + entries + " checksum entries");
+            if (entries > MOST) throw new Violation("divergence is detected in time", wrong.address + " has been divergent for " + entries + " checksum entries");
         });
     }
 
-    /** Something is done about that copy. */
+    /** Records that the node's corruption is being repaired. */
     void found(SimNode node) {
         missed.remove(node);
     }
 
-    /** Somebody is asked to decide. */
+    /** Records that the divergence was reported to the operator. */
     void reported() {
         missed.clear();
     }

@@ -16,25 +16,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows everything that was committed and acknowledged, and checks after every event what must always hold.
+ * The reference model of one shard group. It records everything that is committed and acknowledged, and checks the invariants after every event.
  *
- * <p>A forced promotion may lose acknowledged writes, and the ghost knows which: when the member that was chosen begins to lead, those that it
- * does not have on its disk, and later those that members acknowledge who have not heard of it. That is another {@link Branch} of history.
+ * <p>A forced promotion may lose acknowledged writes, and the oracle tracks which ones. These are the writes that are not on the chosen member's disk when it becomes the primary, and those acknowledged later by members that do not know of the promotion. Each forced promotion starts a new {@link Branch} of history.
  */
 final class Ghost {
 
     private final int minActive;
     private final DamageChecks damage;
     private final World.Counts counts;
-    private final List<Branch> branches = new ArrayList<>(); // the last one counts
-    private final TreeSet<Epoch> forced = new TreeSet<>(); // epochs that begin another branch
-    private @Nullable Epoch known; // a forced promotion that all members have confirmed
+    private final List<Branch> branches = new ArrayList<>(); // the last one is the current history
+    private final TreeSet<Epoch> forced = new TreeSet<>(); // the epochs that start a new branch
+    private @Nullable Epoch known; // the epoch of a forced promotion that all members have confirmed
     private final Map<Epoch, String> committedBy = new HashMap<>();
     private final Map<WriteId, Long> acknowledged = new HashMap<>();
     private final Set<WriteId> refusedForGood = new HashSet<>();
     private long acknowledgedMax;
 
-    /** @param minActive members that a write must reach */
+    /**
+     * Creates the oracle.
+     *
+     * @param minActive the number of members that a write must reach
+     */
     Ghost(int minActive, DamageChecks damage, World.Counts counts) {
         this.minActive = minActive;
         this.damage = damage;
@@ -51,7 +54,7 @@ final class Ghost {
         return acknowledged.size();
     }
 
-    /** What is acknowledged now: who begins to read sees it. */
+    /** The acknowledged state at the start of a read. The read must see at least this state. */
     record Moment(int branches, long acknowledged) {}
 
     Moment moment() {
@@ -60,23 +63,23 @@ final class Ghost {
 
     // ---- forced promotions
 
-    /** The metadata has accepted one. */
+    /** Records that the metadata has accepted a forced promotion. */
     void forces(Epoch epoch) {
         forced.add(epoch);
     }
 
-    /** The operator is told that every member knows that epoch: nothing more is acknowledged behind its back. */
+    /** Records that the forced promotion was reported to the operator as confirmed by every member. No older epoch may commit afterwards. */
     void forceIsKnown(Epoch epoch) {
         known = epoch;
     }
 
-    /** The history that epoch goes on with. The first one that leads it brings what it has. */
+    /** Returns the branch that an epoch continues. A new branch starts from the log of its first primary. */
     private Branch branch(Epoch epoch, SimNode leading) {
         Epoch root = Objects.requireNonNull(forced.floor(epoch));
         for (Branch branch : branches) if (branch.since().equals(root)) return branch;
         var begun = new Branch(root, newest().shared(leading.disk));
         if (root.compareTo(newest().since()) < 0) {
-            // Another one was forced meanwhile, and has begun already.
+            // A later forced promotion has already started its branch.
             branches.addFirst(begun);
             return begun;
         }
@@ -89,7 +92,7 @@ final class Ghost {
         return begun;
     }
 
-    /** Whether the member that an operator has chosen has not begun to lead yet: until then nobody knows what it brings. */
+    /** Returns whether a force-promoted member has not become the primary yet. Until it has, the content of its branch is unknown. */
     private boolean waitsForForced() {
         return !forced.last().equals(newest().since());
     }
@@ -98,9 +101,9 @@ final class Ghost {
         return newest().has(lsn, disk.entry(lsn));
     }
 
-    // ---- what happens
+    // ---- writes and replication
 
-    /** After an event of a node. */
+    /** Records new commits and checks them. Called after every event on a node. */
     void look(SimNode node) {
         MemberCore.ActiveMembers leading = node.leading();
         if (leading == null) return;
@@ -110,18 +113,18 @@ final class Ghost {
             String by = committedBy.putIfAbsent(leading.epoch(), node.address);
             if (by != null && !by.equals(node.address)) throw new Violation("one committing primary per epoch", node.address + " and " + by + " in epoch " + leading.epoch());
             if (known != null && leading.epoch().compareTo(known) < 0) {
-                throw new Violation("a forced promotion that all have confirmed is the last word", node.address + " commits in epoch " + leading.epoch() + ", known is " + known);
+                throw new Violation("no older epoch commits after a confirmed forced promotion", node.address + " commits in epoch " + leading.epoch() + ", but all members confirmed epoch " + known);
             }
         }
         for (long lsn = branch.size() + 1; lsn <= upTo; lsn++) {
             if (leading.counted().size() < minActive && node.disk.entry(lsn).epoch().equals(leading.epoch())) {
-                throw new Violation("a write reaches the least number of members", lsn + " is committed by " + leading.counted());
+                throw new Violation("a commit needs min_active_members", lsn + " is committed by " + leading.counted());
             }
             commit(branch, node.disk.entry(lsn));
         }
         for (long lsn = Math.max(1, upTo - 2); lsn <= upTo; lsn++) {
             if (lsn >= node.disk.first() && !branch.has(lsn, node.disk.entry(lsn))) {
-                throw new Violation("no conflicting commits", node.address + " commits " + node.disk.entry(lsn) + " at " + lsn + ", committed is " + branch.entry(lsn));
+                throw new Violation("no conflicting commits", node.address + " commits " + node.disk.entry(lsn) + " at " + lsn + ", but the committed entry is " + branch.entry(lsn));
             }
         }
     }
@@ -131,28 +134,32 @@ final class Ghost {
         if (entry.isChecksum()) {
             if (branch == newest()) damage.committed(branch.size(), branch.rows());
         } else if (refusedForGood.contains(entry.writeId())) {
-            throw new Violation("what was refused is never found", entry + " at " + branch.size());
+            throw new Violation("a rejected write is never committed", entry + " at " + branch.size());
         }
     }
 
     void applies(SimNode node, long lsn, SimEntry entry) {
         if (branches.stream().anyMatch(branch -> branch.has(lsn, entry))) return;
         Branch branch = newest();
-        if (lsn > branch.size()) throw new Violation("only committed entries are applied", node.address + " applies " + entry + " at " + lsn + ", committed are " + branch.size());
-        throw new Violation("applied prefixes agree", node.address + " applies " + entry + " at " + lsn + ", committed is " + branch.entry(lsn));
+        if (lsn > branch.size()) throw new Violation("only committed entries are applied", node.address + " applies " + entry + " at " + lsn + ", but the last committed LSN is " + branch.size());
+        throw new Violation("applied prefixes agree", node.address + " applies " + entry + " at " + lsn + ", but the committed entry is " + branch.entry(lsn));
     }
 
     void truncates(SimNode node, long from) {
-        if (from <= node.applied()) throw new Violation("no cut into applied entries", node.address + " cuts from " + from + ", applied " + node.applied());
+        if (from <= node.applied()) throw new Violation("applied entries are never truncated", node.address + " truncates from " + from + ", applied " + node.applied());
     }
 
-    /** @param value of the change that was asked for, which no other request has */
+    /**
+     * Records and checks an acknowledged write.
+     *
+     * @param value the value that the request wrote, which is unique to it
+     */
     void acknowledged(WriteId id, long value, long lsn, boolean done) {
         Branch branch = branches.reversed().stream().filter(one -> lsn <= one.size() && one.entry(lsn).change().value() == value).findFirst().orElse(null);
-        if (branch == null) throw new Violation("acknowledged is committed", id + " at " + lsn + (lsn <= newest().size() ? " is " + newest().entry(lsn) : ""));
+        if (branch == null) throw new Violation("an acknowledged write is committed", id + " at " + lsn + (lsn <= newest().size() ? " is " + newest().entry(lsn) : ""));
         SimEntry entry = branch.entry(lsn);
         var remembered = Objects.requireNonNull(branch.rows().results().get(entry.writeId()));
-        if (((SimEntry.Done) remembered.outcome()).done() != done) throw new Violation("one request, one result", id + " at " + lsn);
+        if (((SimEntry.Done) remembered.outcome()).done() != done) throw new Violation("a retry returns the original result", id + " at " + lsn);
         if (branch != newest()) {
             counts.lostByForce++;
             return;
@@ -164,26 +171,26 @@ final class Ghost {
     void refused(WriteId id) {
         refusedForGood.add(id);
         for (Branch branch : branches) {
-            if (branch.rows().results().containsKey(id)) throw new Violation("what was refused is never found", id + " is committed");
+            if (branch.rows().results().containsKey(id)) throw new Violation("a rejected write is never committed", id + " is committed");
         }
     }
 
-    /** Every member that the metadata calls active, and whose disk is the one it means, has every acknowledged write. */
+    /** Checks that every in-sync member that still has its original disk has every acknowledged write. */
     void activeHaveAll(ShardGroupImage group, java.util.function.Function<MemberImage, @Nullable SimNode> nodes) {
         if (acknowledgedMax == 0 || waitsForForced()) return;
         for (MemberImage member : group.activeMembers()) {
             SimNode node = nodes.apply(member);
-            if (node == null || !node.identity().equals(member)) continue; // wiped: not that member any more
+            if (node == null || !node.identity().equals(member)) continue; // wiped, so it has a new identity
             if (damage.excuses(member)) continue;
             SimDisk disk = node.disk;
             if (disk.isRolledBack()) disk.settle(hasCommitted(disk));
             if (!disk.isRolledBack() && !hasUpTo(acknowledgedMax, disk)) {
-                throw new Violation("active members hold every acknowledged write", member + " is active and has " + disk.durable() + " of " + acknowledgedMax + " acknowledged");
+                throw new Violation("in-sync members have every acknowledged write", member + " is in sync but has " + disk.durable() + " of " + acknowledgedMax + " acknowledged");
             }
         }
     }
 
-    /** Whether every committed write is there: what is acknowledged already, or will be when the word arrives. */
+    /** Returns whether the disk has every committed write, including those whose acknowledgement is still in flight. */
     boolean hasCommitted(SimDisk disk) {
         return hasUpTo(newest().size(), disk);
     }
@@ -192,59 +199,72 @@ final class Ghost {
         return disk.durable() >= lsn && (lsn < Math.max(1, disk.first()) || newest().has(lsn, disk.entry(lsn)));
     }
 
-    /** A primary takes what a member has for the beginning of its stream. @param counted whether it waits for it */
+    /**
+     * Checks the position from which a primary starts streaming to a member.
+     *
+     * @param counted whether the primary waits for the member's acknowledgements
+     */
     void begins(MemberImage member, boolean counted, long keep, long committedThere) {
         if (counted && keep < committedThere) {
-            throw new Violation("a disk that lost committed entries is noticed", member + " is waited for and has " + keep + " of " + committedThere + " committed");
+            throw new Violation("a disk that lost committed entries is detected", member + " counts as in sync but has " + keep + " of " + committedThere + " committed");
         }
     }
 
-    // ---- what is seen
+    // ---- reads
 
-    /** How new what a read shows is. */
+    /** How recent the result of a read is. */
     enum Shown {
-        /** Everything that was acknowledged before it began. */
+        /** The read saw everything that was acknowledged before it began. */
         ALL,
         OLDER,
-        /** Of members that have not heard of a forced promotion, and go on without what it chose. */
+        /** The read saw another branch, on a member that has not yet followed a forced promotion. */
         LOST
     }
 
-    /** @param epoch the epoch under which the member answered; @param begun when the read began */
+    /**
+     * Checks the result of a read and classifies it.
+     *
+     * @param epoch the epoch in which the member responded
+     * @param begun the acknowledged state when the read began
+     */
     Shown read(int key, long applied, @Nullable Long value, long epoch, Moment begun) {
         Branch newest = newest();
         long atLeast = begun.acknowledged;
         for (Branch branch : branches.subList(Math.min(begun.branches, branches.size()), branches.size())) atLeast = Math.min(atLeast, branch.inherited());
-        // The member is on another branch: it has not heard of a forced promotion, or was chosen by one and does not lead yet.
+        // The member is on another branch: it does not know of a forced promotion, or was chosen by one and is not the primary yet.
         boolean onOtherBranch = !newest.since().equals(forced.floor(new Epoch(epoch)));
         if (onOtherBranch && branches.stream().anyMatch(branch -> applied <= branch.size() && Objects.equals(branch.value(key, applied), value))) return Shown.LOST;
-        if (applied > newest.size()) throw new Violation("reads show committed writes", "LSN " + applied);
+        if (applied > newest.size()) throw new Violation("reads see only committed writes", "LSN " + applied);
         Long expected = newest.value(key, applied);
-        if (!Objects.equals(expected, value)) throw new Violation("a read shows its LSN", "key " + key + " at " + applied + " is " + value + ", not " + expected);
+        if (!Objects.equals(expected, value)) throw new Violation("a read matches the state at its LSN", "key " + key + " at " + applied + " is " + value + ", not " + expected);
         return applied < atLeast ? Shown.OLDER : Shown.ALL;
     }
 
-    // ---- at the end
+    // ---- final checks
 
     boolean allApplied(List<SimNode> nodes) {
         return nodes.stream().allMatch(node -> node.isUp() && node.applied() == newest().size());
     }
 
-    /** When all is healed and quiet. @return whether a row that no hash betrays is wrong in every copy: it was copied before anybody could know */
+    /**
+     * Checks that all members have the committed rows, after all faults have ended and the cluster is idle.
+     *
+     * @return whether all members share a corrupt row with a valid checksum, which was replicated before it could be detected
+     */
     boolean equalEverywhere(List<SimNode> nodes) {
         Branch branch = newest();
         SimRows one = nodes.getFirst().rows();
         for (SimNode node : nodes) {
-            if (node.rows().showsDamage() || !node.rows().sameDamage(one)) throw new Violation("damage heals", node.address + ": " + node.rows());
+            if (node.rows().showsDamage() || !node.rows().sameDamage(one)) throw new Violation("corruption is repaired", node.address + ": " + node.rows());
             if (node.applied() != branch.size() || !node.rows().sameValues(branch.rows())) {
                 throw new Violation("replicas are equal", node.address + " applied " + node.applied() + " of " + branch.size() + ": " + node.rows() + ", not " + branch.rows());
             }
         }
         for (var write : acknowledged.entrySet()) {
-            if (!branch.entry(write.getValue()).writeId().equals(write.getKey())) throw new Violation("nothing acknowledged is lost", write.toString());
+            if (!branch.entry(write.getValue()).writeId().equals(write.getKey())) throw new Violation("no acknowledged write is lost", write.toString());
         }
         for (WriteId id : refusedForGood) {
-            if (branch.rows().results().containsKey(id)) throw new Violation("what was refused is never found", id.toString());
+            if (branch.rows().results().containsKey(id)) throw new Violation("a rejected write is never committed", id.toString());
         }
         return !one.isRight();
     }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A primary's entries on their way to its followers, in frames, from where each stream begins. */
+/** Streams a primary's log entries to its followers in frames, starting at each stream's position. */
 final class LogShipping {
 
     private record Cursor(Fence fence, long stream, long next) {}
@@ -41,7 +41,7 @@ final class LogShipping {
         MemberCore.ActiveMembers leading = node.leading();
         if (cursor == null || leading == null) return;
         long next = cursor.next;
-        if (next < node.disk.first()) return; // let go of: whoever waits for it needs files
+        if (next < node.disk.first()) return; // already trimmed, so the follower needs a snapshot
         for (; node.disk.has(next); next++) {
             SimEntry entry = node.disk.entry(next);
             for (int index = 0; index < entry.frames(); index++) {

@@ -3,14 +3,14 @@ package io.lynse.tests.simulation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts a coordinator, the leading one if there is one, off from nodes of one group that all others reach: one way or both. */
+/** Partitions one coordinator, preferably the leader, from nodes of one group that all other coordinators can reach. The partition is one-way or two-way. */
 final class LonelyLeader {
 
     private final Simulation simulation;
     private final World world;
     private final Chance chance;
     private final List<SimCoordinator> coordinators;
-    private @Nullable String cutForGood; // the faults that end heal everybody else
+    private @Nullable String cutForGood; // stays partitioned when earlier temporary partitions are healed
 
     LonelyLeader(Simulation simulation, List<SimCoordinator> coordinators) {
         this.simulation = simulation;
@@ -19,7 +19,7 @@ final class LonelyLeader {
         this.coordinators = coordinators;
     }
 
-    /** From the primary alone, or from its whole group. */
+    /** Temporarily partitions the coordinator from the primary, or from its whole group. */
     void forAWhile(SimNode primary, long lasts) {
         String lonely = leader();
         List<SimNode> from = chance.of(0.5) ? List.of(primary) : primary.group.nodes;
@@ -33,7 +33,7 @@ final class LonelyLeader {
         });
     }
 
-    /** The group has to do without it from now on, and the primary needs a new epoch. */
+    /** Permanently partitions the coordinator from the group, and restarts the primary so that it needs a new epoch. */
     void forGood(SimNode primary) {
         cutForGood = leader();
         cut(cutForGood, primary.group.nodes);

@@ -22,17 +22,17 @@ import io.lynse.shard.replication.WriteId;
 import java.util.List;
 import java.util.Optional;
 
-/** A mistake around the cores: each method is the right behaviour, and a planted bug overrides one. */
+/** Hooks for planting bugs around the production state machines. Each method implements the correct behavior, and a planted bug overrides one. */
 public class PlantedBug {
 
     static final PlantedBug NONE = new PlantedBug();
 
-    /** What a node's core hears instead of the event. */
+    /** Returns the events that a node's state machine receives in place of this event. */
     public List<Event> events(SimNode node, Event event) {
         return List.of(event);
     }
 
-    /** What a node does instead of the effects. */
+    /** Returns the effects that a node executes in place of these effects. */
     public List<Effect> effects(SimNode node, List<Effect> effects) {
         return effects;
     }
@@ -41,22 +41,22 @@ public class PlantedBug {
         return Decision.decide(image, command);
     }
 
-    /** What a coordinator does about its group instead of these actions. */
+    /** Returns the actions that a coordinator executes for a group in place of these actions. */
     public List<GroupWatch.Action> actions(GroupWatch watch, ShardGroupImage group, GroupWatch.Event event, List<GroupWatch.Action> actions) {
         return actions;
     }
 
-    /** What tells a coordinator which nodes are unhealthy. */
+    /** Returns the circuit breakers with which a coordinator detects unhealthy nodes. */
     public CircuitBreakerRegistry breakers(int failures) {
         return NodeBreaker.registry(failures);
     }
 
-    /** Whether a refused connection is looked at sooner than after an interval. */
+    /** Returns whether a "connection refused" error triggers a probe before the next interval. */
     public boolean looksAtOnce() {
         return true;
     }
 
-    /** Whether a leader leaves the lease to a coordinator that reaches what it does not. */
+    /** Returns whether a leader releases its lease if another coordinator can reach a node that it cannot. */
     public boolean givesUp() {
         return true;
     }
@@ -65,47 +65,47 @@ public class PlantedBug {
         return settings;
     }
 
-    /** Whether a renewal counts from when it was answered, not from before it was sent. */
+    /** Returns whether a lease renewal counts from its response instead of from before it was sent. */
     public boolean countsFromReply() {
         return false;
     }
 
-    /** Whether a coordinator measures its lease by the wall clock. */
+    /** Returns whether a coordinator measures its lease with the wall clock. */
     public boolean leaseByWallClock() {
         return false;
     }
 
-    /** Whether a probe shows the node the current view, so that one that was lost comes again. */
+    /** Returns whether every probe carries the current assignment, so that a lost one is repeated. */
     public boolean probesCarryViews() {
         return true;
     }
 
-    /** Whether the operator who has forced a promotion is told that every member knows of it. */
+    /** Returns whether a forced promotion is reported to the operator as confirmed by every member. */
     public boolean isKnownToAll(ForcedPromotion forced) {
         return forced.isKnownToAll();
     }
 
-    /** Why a coordinator waits for no promotion. */
+    /** Returns the reason why a coordinator expects no failover, if there is one. */
     public Optional<String> whyNoPromotion(Optional<String> reason) {
         return reason;
     }
 
-    /** What a client is told of an answer that nobody confirmed. */
+    /** Returns the reason that a client receives with an unconfirmed read. */
     public String toldUnconfirmed(String reason) {
         return reason;
     }
 
-    /** The id of a write's next attempt. */
+    /** Returns the write id for an attempt. */
     public WriteId retried(WriteId id, int attempt) {
         return id;
     }
 
-    /** What is known of a write after an attempt that was not answered. */
+    /** Returns the retry state of a write after an attempt that got no response. */
     public WriteAttempts unanswered(WriteAttempts attempts) {
         return attempts.unanswered();
     }
 
-    /** What a client is told about a write over several groups. */
+    /** Returns the error that a client receives for a write to several groups. */
     public Optional<LynseError> verdict(List<PartOutcome> outcomes, Ids ids) {
         return WriteVerdict.of(outcomes, ids);
     }
@@ -114,7 +114,7 @@ public class PlantedBug {
         return false;
     }
 
-    /** What a starting node takes for its standing. */
+    /** Returns the persistent state with which a node starts. */
     public Standing onStart(Standing stored) {
         return stored;
     }
@@ -123,17 +123,21 @@ public class PlantedBug {
         return false;
     }
 
-    /** Whether a member sums up the state that it has when it comes to it, not that of the checksum entry. */
+    /** Returns whether a member checksums its current state instead of the state at the checksum entry. */
     public boolean sumsLate(SimNode node) {
         return false;
     }
 
-    /** What a coordinator believes of a copy. @param leads whether its member leads, now */
+    /**
+     * Returns the data integrity that a coordinator assumes for a member.
+     *
+     * @param leads whether the member is currently the primary
+     */
     public CopyState heard(CopyState copy, boolean leads) {
         return copy;
     }
 
-    /** Whether files are held against their checksums before they are installed. */
+    /** Returns whether a snapshot is verified against its checksums before it is installed. */
     public boolean verifiesFiles() {
         return true;
     }

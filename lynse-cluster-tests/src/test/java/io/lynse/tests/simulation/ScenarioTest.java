@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/**
- * Scripted fault sequences that random seeds reach only rarely. Unlike a seed, a script stays valid when the protocol
- * changes. The simulator checks its invariants after every event, and throws a {@link Violation} if one is broken.
- */
+/** Scripted fault sequences that random seeds rarely reach. Unlike a seed, a script stays valid when the protocol changes. The simulator checks its invariants after every event, and throws a {@link Violation} if one is violated. */
 class ScenarioTest {
 
     private Simulation cluster = Simulation.scripted(2, 0);
@@ -113,7 +110,7 @@ class ScenarioTest {
         assertThat(cluster.heal()).containsExactly(group());
     }
 
-    /** If the copy joined the other group, the original would be refused as a copy of it, and would never catch up. */
+    /** If the copy joined the other group, the source node would be rejected as a copy of it and would never catch up. */
     @Test
     void aDiskOfAnotherGroupDoesNotJoinAndDoesNotBlockItsOriginal() {
         cluster = Simulation.scripted(2, 2);

@@ -5,7 +5,7 @@ import io.lynse.shard.replication.Answer;
 import io.lynse.shard.replication.WriteId;
 import java.util.ArrayList;
 
-/** Writes and reads all the time, one request after the other, and tells the ghost what it was told. */
+/** A client that writes and reads sequentially, and reports each result to the oracle. */
 final class SimClient {
 
     private static final long PATIENCE = 4 * World.SECOND;
@@ -48,7 +48,7 @@ final class SimClient {
     private void write(SimCoordinator through) {
         int kind = chance.below(10);
         int first = key(0.03);
-        int many = chance.of(0.3) ? simulation.groups.size() : 1; // keys in a row are in different groups
+        int many = chance.of(0.3) ? simulation.groups.size() : 1; // consecutive keys are in different groups
         var rows = new ArrayList<ClientWrite.Row>();
         for (int key = first; key < first + many; key++) {
             long value = number * 1_000_000L + ++lastValue;
@@ -62,7 +62,7 @@ final class SimClient {
             done[0] = true;
             next();
         }).send(through, frames, PATIENCE);
-        // A coordinator that died answers nothing.
+        // Time out on the client side too, because a crashed coordinator never responds.
         world.after(2 * PATIENCE, () -> {
             if (done[0]) return;
             done[0] = true;
@@ -74,7 +74,11 @@ final class SimClient {
         return simulation.groups.get(key % simulation.groups.size());
     }
 
-    /** @param seldom share of keys that are seldom written, so that damage to their rows lasts */
+    /**
+     * Returns a random key.
+     *
+     * @param seldom the probability of choosing a rarely written key, whose row stays corrupt for longer
+     */
     private int key(double seldom) {
         return chance.of(seldom) ? keys + chance.below(4) : chance.below(keys);
     }
@@ -101,18 +105,18 @@ final class SimClient {
 
     private void judge(SimGroup group, int key, long applied, SimRead.Told told, Ghost.Moment begun, ReadAttempts.Need need) {
         boolean strong = need == ReadAttempts.Need.STRONG;
-        if (strong && !told.unconfirmed().isEmpty()) throw new Violation("a strong read has no exception", told.toString());
-        // A member answers an unconfirmed read because of its view, even if it has since heard of a later epoch.
+        if (strong && !told.unconfirmed().isEmpty()) throw new Violation("a strong read is always confirmed", told.toString());
+        // A member serves an unconfirmed read based on its assignment, even if it has since seen a later epoch.
         long epoch = told.unconfirmed().isEmpty() ? told.answer().epoch() : told.answer().viewEpoch();
         switch (group.ghost.read(key, applied, told.answer().value(), epoch, begun)) {
             case ALL -> {}
             case LOST -> world.counts.readsOfLost++;
             case OLDER -> {
-                // Two documented exceptions: who was told so, and a default read at a primary that was superseded unawares.
+                // Two documented exceptions: a read that is marked as unconfirmed, and a default read at a primary that does not know that it was deposed.
                 boolean superseded = group.image().epoch().value() > told.answer().epoch();
                 if (!told.unconfirmed().isEmpty()) world.counts.staleUnconfirmedReads++;
                 else if (!strong && superseded) world.counts.staleReads++;
-                else throw new Violation("a read sees every acknowledged write", "key " + key + " at " + applied + ", acknowledged were " + begun.acknowledged() + (strong ? ", strong" : ""));
+                else throw new Violation("a read sees every acknowledged write", "key " + key + " at " + applied + ", but the acknowledged LSN was " + begun.acknowledged() + (strong ? ", strong" : ""));
             }
         }
     }

@@ -1,20 +1,17 @@
 package io.lynse.tests.simulation;
 
-/**
- * The clocks of one machine. The monotonic one has its own origin with every start of the machine and its own rate, within 5 %, which
- * changes; it stands still while the machine is suspended. The wall clock runs beside it, and is set forward and back as well.
- */
+/** The clocks of one machine. The monotonic clock gets a new origin at every boot, runs at a varying rate within 5% of real time, and stops while the machine is suspended. The wall clock follows it, but can also jump forward and back. */
 final class SimClock {
 
     private final World world;
     private final Chance chance;
     private double rate;
-    private long changedAt; // true time
+    private long changedAt; // in simulation time
     private long monotonicThen;
-    private long wallAhead; // of the monotonic clock
+    private long wallAhead; // relative to the monotonic clock
     private boolean suspended;
     private long suspendedAt;
-    private long wokeAt; // true time
+    private long wokeAt; // in simulation time
 
     SimClock(World world, String machine) {
         this.world = world;
@@ -27,7 +24,7 @@ final class SimClock {
         return suspended ? monotonicThen : monotonicThen + (long) ((world.now() - changedAt) * rate);
     }
 
-    /** How long it is until then, if the clock keeps its rate. @param nanos on the monotonic clock */
+    /** Returns the simulation time until the monotonic clock reaches {@code nanos}, at its current rate. */
     long until(long nanos) {
         return (long) Math.ceil((nanos - nanos()) / rate) + 1;
     }
@@ -40,7 +37,7 @@ final class SimClock {
         return wallNanos() / World.MILLI;
     }
 
-    /** The monotonic clock begins anew, anywhere; the wall clock goes on. */
+    /** Resets the monotonic clock to a random origin. The wall clock is unaffected. */
     void boot() {
         long wall = wallNanos();
         changedAt = world.now();
@@ -48,14 +45,14 @@ final class SimClock {
         wallAhead = wall - monotonicThen;
     }
 
-    /** Runs at another rate from now on. */
+    /** Changes the clock's rate. */
     void drift() {
         monotonicThen = nanos();
         changedAt = world.now();
         rate = 0.95 + chance.fraction() * 0.1;
     }
 
-    /** The wall clock is set, forward or back. */
+    /** Makes the wall clock jump forward or back. */
     void setWall() {
         wallAhead += chance.between(-30 * World.SECOND, 30 * World.SECOND);
     }

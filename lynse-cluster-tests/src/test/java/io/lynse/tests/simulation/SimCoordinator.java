@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A coordinator: lease, probes, failover and the routing of writes and reads, with the real decisions. */
+/** A simulated coordinator. It runs the production logic for the lease, probes, failover and request routing. */
 final class SimCoordinator {
 
     private static final LeaseCore.Settings LEASE = new LeaseCore.Settings(Duration.ofSeconds(3), Duration.ofMillis(900), Duration.ofMillis(700));
@@ -45,7 +45,7 @@ final class SimCoordinator {
     private boolean up;
     private boolean paused;
     private long incarnation;
-    private final Set<ShardGroupId> proposing = new HashSet<>(); // switchovers
+    private final Set<ShardGroupId> proposing = new HashSet<>(); // groups with a switchover proposal in flight
     private boolean clockStoodStill;
     private MetadataContact contact = MetadataContact.NONE_ASKED;
     private boolean confirming;
@@ -78,7 +78,7 @@ final class SimCoordinator {
         return clock;
     }
 
-    /** Whether it may take its lease for valid though it is not: the machine was suspended, and its clock with it. */
+    /** Returns whether the coordinator may wrongly consider its lease valid, because its machine and clock were suspended. */
     boolean clockStoodStill() {
         return clockStoodStill;
     }
@@ -126,16 +126,16 @@ final class SimCoordinator {
         paused = false;
     }
 
-    /** A pause that its monotonic clock does not know of. */
+    /** Pauses the process and also stops its monotonic clock. */
     void suspend() {
         clock.suspend();
         clockStoodStill = true;
         pause();
     }
 
-    /** Whether it would decide now. */
+    /** Returns the lease epoch if this coordinator currently considers itself the leader. */
     Optional<LeaseEpoch> leads() {
-        // An answer to what it asked before may still be on its way, and is counted from a time on the clock that stood still.
+        // A response to an earlier renewal may still be in flight, and would be measured from a time before the suspension.
         if (clockStoodStill && !clock.isSuspended() && world.now() - clock.wokeAt() > 6 * World.SECOND && lease.leads(leaseNanos()).isEmpty()) clockStoodStill = false;
         return up ? lease.leads(leaseNanos()) : Optional.empty();
     }
@@ -170,7 +170,7 @@ final class SimCoordinator {
         }));
     }
 
-    /** Reads it linearizably, unless that is under way. */
+    /** Reads the metadata linearizably, unless such a read is already in progress. */
     void confirmImage() {
         if (confirming) return;
         confirming = true;
@@ -184,7 +184,7 @@ final class SimCoordinator {
         });
     }
 
-    /** True time at which the metadata was last heard. */
+    /** Returns the simulation time of the last message from the metadata. */
     long heardAt() {
         return heardAt;
     }
@@ -201,7 +201,11 @@ final class SimCoordinator {
         });
     }
 
-    /** @param settled runs when it was answered, or when nobody will ever know */
+    /**
+     * Proposes a command.
+     *
+     * @param settled runs after the response, or when the outcome is declared unknown
+     */
     void propose(Command command, Runnable settled) {
         ask(command, reply -> {
             if (reply instanceof SimMetadata.Reply.Answered(Decision _, ClusterImage after)) see(after);
@@ -211,7 +215,7 @@ final class SimCoordinator {
 
     // ---- health and failover
 
-    /** A connection was refused there: known to whoever leads, too. */
+    /** Reports a "connection refused" error to the local group monitor and to the leader. */
     void suspect(ShardGroupId group, String uri) {
         watch(group).on(new GroupWatch.Event.Suspected(uri));
         toLeader(group, new GroupWatch.Event.Suspected(uri));
@@ -243,7 +247,7 @@ final class SimCoordinator {
         });
     }
 
-    /** As an operator asks: the primary hands over, and when it has, another active member is promoted. Given up after a while. */
+    /** Simulates an operator's switchover. The primary hands over, and another in-sync member is then promoted. The attempt is abandoned after a timeout. */
     void switchOver(ShardGroupId id) {
         ShardGroupImage group = group(id);
         List<MemberImage> others = group.activeMembers().stream().filter(member -> !member.equals(group.primary()) && member.bound()).toList();
@@ -273,12 +277,16 @@ final class SimCoordinator {
         }))));
     }
 
-    /** As an operator asks who takes the loss of what that member lacks. */
+    /** Simulates an operator's forced promotion, which accepts the loss of the writes that the candidate lacks. */
     void force(SimGroup group, MemberImage candidate) {
         leads().ifPresent(lease -> new SimForce(this, simulation, group, candidate, lease).go());
     }
 
-    /** @param answered with the decision and the image after it; never, if nobody knows */
+    /**
+     * Proposes a command.
+     *
+     * @param answered receives the decision and the resulting image; never called if the outcome is unknown
+     */
     void proposes(Command command, BiConsumer<Decision, ClusterImage> answered) {
         ask(command, reply -> {
             if (!(reply instanceof SimMetadata.Reply.Answered(Decision decision, ClusterImage after))) return;
@@ -287,14 +295,22 @@ final class SimCoordinator {
         });
     }
 
-    // ---- requests of clients
+    // ---- client requests
 
-    /** @param patience on its own clock */
+    /**
+     * Routes a write.
+     *
+     * @param patience the timeout, on the coordinator's clock
+     */
     void write(ShardGroupId group, WriteId id, SimEntry.Change change, int frames, long patience, Consumer<Answer> reply) {
         awake(() -> new SimWrite(this, simulation, group, id, change, frames, nanos() + patience, reply).go(), incarnation);
     }
 
-    /** @param patience on its own clock */
+    /**
+     * Routes a read.
+     *
+     * @param patience the timeout, on the coordinator's clock
+     */
     void read(ShardGroupId id, int key, ReadAttempts.Need need, boolean spread, long patience, Consumer<SimRead.Told> reply) {
         awake(() -> {
             ReadAttempts first = ReadAttempts.first(need, spread ? chance.below(group(id).activeMembers().size()) : 0);
@@ -302,14 +318,14 @@ final class SimCoordinator {
         }, incarnation);
     }
 
-    // ---- odds and ends
+    // ---- helpers
 
-    /** How long it waits before it tries a write again. */
+    /** Returns a random backoff before a retry. */
     long moment() {
         return chance.between(20 * World.MILLI, 120 * World.MILLI);
     }
 
-    /** As it knows it. */
+    /** Returns the group from this coordinator's image. */
     ShardGroupImage group(ShardGroupId id) {
         return image.group(id);
     }
@@ -334,7 +350,7 @@ final class SimCoordinator {
         else work.run();
     }
 
-    /** @param nanos on this coordinator's clock */
+    /** Schedules work for a time on this coordinator's clock. */
     void at(long nanos, Runnable work) {
         later(clock.until(nanos), work);
     }

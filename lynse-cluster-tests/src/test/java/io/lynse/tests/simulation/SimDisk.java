@@ -15,28 +15,28 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What one node keeps. A crash loses what was not forced; a wipe loses all; and there may be copies. */
+/** The disk of one node. A crash can lose entries that were not fsynced, a wipe loses everything, and a disk can be copied. */
 public final class SimDisk {
 
     public final NodeId node;
     public Standing standing = Standing.NEW;
 
-    private long held; // by the disk that this one is an older copy of
+    private long held; // the durable LSN of the disk that this older copy replaced
     private boolean rolledBack;
     private boolean reconciled;
 
-    private final List<SimEntry> entries = new ArrayList<>(); // all there ever were: the part before first is only known to the ghost
+    private final List<SimEntry> entries = new ArrayList<>(); // includes trimmed entries; only the oracle may read those before first
     private long first = 1;
     private long durable;
-    private long cuts; // forces asked for before a cut do not count after it
+    private long cuts; // an fsync that was requested before a truncation has no effect after it
 
     private SimRows checkpoint = new SimRows();
     private long checkpointLsn;
 
     private @Nullable GivenUp givenUp;
-    private boolean damaged; // once, in whatever way
+    private boolean damaged; // whether the disk was ever corrupted, in any way
 
-    /** That the copy here is known not to be what was written. */
+    /** Records that the data is known to be corrupt and is marked for rebuild. */
     record GivenUp(CopyState state, String reason) {}
 
     SimDisk(NodeId node) {
@@ -91,19 +91,23 @@ public final class SimDisk {
         checkpointLsn = lsn;
     }
 
-    /** Lets go of the log that the checkpoint covers. */
+    /** Trims the part of the log that the checkpoint covers. */
     void trim() {
         first = Math.max(first, checkpointLsn + 1);
     }
 
-    /** @param survives how much of the log was on disk, forced or by luck */
+    /**
+     * Simulates a crash.
+     *
+     * @param survives the last LSN that reached the disk, with or without an fsync
+     */
     void crash(long survives) {
         while (last() > survives) entries.removeLast();
         durable = last();
         cuts++;
     }
 
-    /** This is an older copy of that disk: nobody promises what it held to be here, until a primary has compared and it was filled again. */
+    /** Marks this disk as an older copy of another. It is exempt from having that disk's entries until a primary has reconciled it and it has caught up. */
     void isCopyOf(SimDisk newer) {
         rolledBack = true;
         reconciled = false;
@@ -118,12 +122,16 @@ public final class SimDisk {
         return rolledBack && durable < held;
     }
 
-    /** @param hasCommitted whether all that is committed is here */
+    /**
+     * Clears the rolled-back mark if the log has been reconciled and has caught up.
+     *
+     * @param hasCommitted whether the disk has every committed entry
+     */
     void settle(boolean hasCommitted) {
         if (reconciled && hasCommitted) rolledBack = false;
     }
 
-    /** This old copy turned out to lack nothing that was committed. */
+    /** Clears the rolled-back mark, because this old copy has every committed entry. */
     void markCurrent() {
         rolledBack = false;
     }
@@ -132,7 +140,7 @@ public final class SimDisk {
         return copyAs(node);
     }
 
-    /** The same content under another identity. */
+    /** Returns a copy with the same content and a different identity. */
     SimDisk copyAs(NodeId other) {
         var copy = new SimDisk(other);
         copy.standing = standing;
@@ -148,7 +156,7 @@ public final class SimDisk {
         return copy;
     }
 
-    /** Everything here becomes a copy of that disk's checkpoint, but who this is. */
+    /** Replaces the data with the other disk's checkpoint. The identity is kept. */
     void takeFiles(SimDisk from) {
         entries.clear();
         entries.addAll(from.entries.subList(0, (int) from.checkpointLsn));
@@ -160,7 +168,7 @@ public final class SimDisk {
         cuts++;
     }
 
-    // ---- damage
+    // ---- corruption
 
     @Nullable GivenUp givenUp() {
         return givenUp;
@@ -170,7 +178,7 @@ public final class SimDisk {
         givenUp = new GivenUp(state, reason);
     }
 
-    /** The log cannot be read any more, and without it nothing else is worth anything. */
+    /** Destroys the log, and with it all other data. */
     void ruin() {
         entries.clear();
         first = 1;
@@ -182,7 +190,7 @@ public final class SimDisk {
         cuts++;
     }
 
-    /** In the checkpoint, too, if the row there is the same. */
+    /** Corrupts a row in the checkpoint, if the checkpoint has the same value for it. */
     void alter(int key, @Nullable Long value, long instead, boolean evident) {
         if (Objects.equals(checkpoint.value(key), value)) checkpoint.alter(key, instead, evident);
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry of a simulated log.
  *
- * @param writeId of a checksum entry: one that no client has
+ * @param writeId for a checksum entry, an id that no client uses
  */
 public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) {
 
@@ -17,10 +17,18 @@ public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) 
 
     private static final Change SUM_UP = new Change(Kind.CHECKSUM, 0, 0);
 
-    /** One write to one key. @param value unique in the run */
+    /**
+     * One write to one key.
+     *
+     * @param value unique within the run
+     */
     record Change(Kind kind, int key, long value) implements Payload {}
 
-    /** @param done whether the condition held; a refusal is an outcome, too */
+    /**
+     * The result of applying an entry.
+     *
+     * @param done whether the entry's condition held; a rejection is also a result
+     */
     public record Done(boolean done) implements Outcome {}
 
     static SimEntry checksum(Epoch epoch, long lsn) {
@@ -31,12 +39,12 @@ public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) 
         return change.kind == Kind.CHECKSUM;
     }
 
-    /** As it travels and as the core knows it: nobody repeats a checksum entry. */
+    /** Returns the write id as the state machine and the network see it. A checksum entry has none, because it is never retried. */
     @Nullable WriteId sentId() {
         return isChecksum() ? null : writeId;
     }
 
-    /** Same (epoch, write id) at one LSN is the same entry. */
+    /** Two entries at the same LSN are the same if their epochs and write ids are equal. */
     boolean same(SimEntry other) {
         return epoch.equals(other.epoch) && writeId.equals(other.writeId);
     }

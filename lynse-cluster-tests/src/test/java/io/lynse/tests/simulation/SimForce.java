@@ -8,7 +8,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Epoch;
 
-/** What a coordinator does when an operator promotes a member by force: it asks the metadata, tells every member, and says who has not confirmed. */
+/** The coordinator's side of a forced promotion. It proposes the promotion, notifies every member, and reports the members that did not confirm. */
 final class SimForce {
 
     private static final long PAUSE = 100 * World.MILLI;
@@ -28,7 +28,7 @@ final class SimForce {
         this.lease = lease;
     }
 
-    /** The candidate says first which epochs it knows: the new one is above them. */
+    /** First asks the candidate for its highest epoch, because the new epoch must be above it. */
     void go() {
         simulation.toNode(coordinator.address, candidate.uri(), node -> node.report(report -> simulation.network.send(
                 node.address, coordinator.address, () -> coordinator.whenUp(() -> promote(report.seen())))));

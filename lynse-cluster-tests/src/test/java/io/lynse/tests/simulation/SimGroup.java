@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A shard group: its nodes, and what must hold of it. */
+/** A simulated shard group, with its nodes and invariant checks. */
 public final class SimGroup {
 
     public final ShardGroupId id;
@@ -21,7 +21,11 @@ public final class SimGroup {
     private final Simulation simulation;
     private final List<String> addresses = new ArrayList<>();
 
-    /** @param letter begins the addresses of its nodes */
+    /**
+     * Creates a group.
+     *
+     * @param letter the prefix of its nodes' addresses
+     */
     SimGroup(Simulation simulation, ShardGroupId id, char letter, int size) {
         this.simulation = simulation;
         this.id = id;
@@ -30,7 +34,7 @@ public final class SimGroup {
         for (int i = 1; i <= size; i++) addresses.add("" + letter + i);
     }
 
-    /** As the cluster was configured: nobody was met yet, and the replicas only wish to be active. */
+    /** Returns the group as configured: no node id is bound yet, and all replicas are out of sync. */
     ShardGroupImage initial() {
         var replicas = new ArrayList<ReplicaImage>();
         for (String address : addresses.subList(1, addresses.size())) replicas.add(new ReplicaImage(new MemberImage("http://" + address, null), ReplicaState.STALE));
@@ -41,7 +45,7 @@ public final class SimGroup {
         for (String address : addresses) nodes.add(new SimNode(simulation, this, address, settings));
     }
 
-    /** As the metadata sees it now. */
+    /** Returns the group from the current metadata. */
     ShardGroupImage image() {
         return simulation.metadata.image().group(id);
     }
@@ -55,16 +59,16 @@ public final class SimGroup {
         ghost.activeHaveAll(image(), simulation::node);
     }
 
-    /** A node on an old copy of its disk may lead only if the copy has every committed entry. */
+    /** A node on an old copy of its disk may be the primary only if the copy has every committed entry. */
     void checkLeader(SimNode node) {
         if (node.leading() == null || !node.disk.isRolledBack()) return;
         if (!ghost.hasCommitted(node.disk)) {
-            throw new Violation("an old disk does not lead", node.address + " leads with a log that ends at " + node.disk.last());
+            throw new Violation("a member on an outdated disk is never the primary", node.address + " is the primary with a log that ends at " + node.disk.last());
         }
         node.disk.markCurrent();
     }
 
-    /** Whether another active member has everything as it was written. */
+    /** Returns whether another in-sync member has all committed data intact. */
     boolean spares(SimNode chosen) {
         for (MemberImage member : image().activeMembers()) {
             SimNode node = simulation.node(member);
@@ -73,7 +77,11 @@ public final class SimGroup {
         return false;
     }
 
-    /** Whom an operator could promote by force: one that answers, with a copy that seems whole. @param lacking only who may lack something */
+    /**
+     * Returns the members that an operator could force-promote: those that are running and have intact data.
+     *
+     * @param lacking whether to return only out-of-sync members
+     */
     List<MemberImage> candidates(boolean lacking) {
         ShardGroupImage group = image();
         List<MemberImage> active = group.activeMembers();
@@ -89,17 +97,21 @@ public final class SimGroup {
         return ghost.allApplied(nodes);
     }
 
-    /** When faults have stopped for long enough. @return whether it goes on by itself */
+    /**
+     * Checks the final state, after faults have stopped for long enough.
+     *
+     * @return whether the group recovered without an operator
+     */
     boolean isHealed() {
         ShardGroupImage group = image();
         @Nullable SimNode primary = simulation.node(group.primary());
         if (primary != null && (!primary.identity().equals(group.primary()) || primary.disk.givenUp() != null && !spares(primary))) {
-            // Promoted in the very moment in which its disk was lost, when the old primary was silent: it is for an operator to say what may be lost.
+            // The member lost its disk just as it was promoted to replace an unresponsive primary. An operator must decide what may be lost.
             simulation.world.counts.waitingForOperators++;
             return false;
         }
         for (ReplicaImage replica : group.replicas()) {
-            if (simulation.durability.mirrors() && replica.state() != ReplicaState.ACTIVE) throw new Violation("members heal", replica + " in " + group);
+            if (simulation.durability.mirrors() && replica.state() != ReplicaState.ACTIVE) throw new Violation("all replicas rejoin the in-sync set", replica + " in " + group);
         }
         if (ghost.equalEverywhere(nodes)) simulation.world.counts.spread++;
         return true;

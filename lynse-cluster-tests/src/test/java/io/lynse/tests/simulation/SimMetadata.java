@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One to three metadata owners as one linearizable register that answers late, or not, whether or not it did what it was asked. */
+/** Simulates one to three metadata owners as a single linearizable register. Its responses can be late or lost, whether or not the command took effect. */
 public final class SimMetadata {
 
-    /** What a caller learns. */
+    /** The result that a caller receives. */
     public sealed interface Reply {
         record Answered(Decision decision, ClusterImage after) implements Reply {}
 
-        /** Not done: there are not owners enough. */
+        /** The command was not executed, because there is no quorum. */
         record Refused() implements Reply {}
 
         record Unknown() implements Reply {}
@@ -32,12 +32,17 @@ public final class SimMetadata {
     private final Consumer<MetadataRecord.PrimaryPromoted> forced;
     private ClusterImage image;
     private final int owners;
-    private int stopped; // of the owners
-    private boolean refusing; // whether the others say so, when they are too few
+    private int stopped; // the number of stopped owners
+    private boolean refusing; // whether calls fail immediately without a quorum, instead of timing out
     private double unknown;
     private long slowest = 12 * World.MILLI;
 
-    /** @param changed runs after every record; {@code forced} at every forced promotion, before */
+    /**
+     * Creates the metadata.
+     *
+     * @param changed runs after every change
+     * @param forced runs at every forced promotion, before {@code changed}
+     */
     public SimMetadata(World world, PlantedBug bug, ClusterImage initial, Runnable changed, Consumer<MetadataRecord.PrimaryPromoted> forced) {
         this.world = world;
         chance = world.chance("metadata");
@@ -56,7 +61,7 @@ public final class SimMetadata {
         return owners - stopped > owners / 2;
     }
 
-    /** One or more of the owners stop. If the others are too few, they refuse at once, or keep the caller waiting. */
+    /** Stops one or more owners. If that loses the quorum, calls either fail immediately or time out. */
     void stopSome(Chance chance) {
         stopped = 1 + chance.below(owners);
         refusing = chance.of(0.5);
@@ -66,17 +71,17 @@ public final class SimMetadata {
         stopped = 0;
     }
 
-    /** @param nanos a request takes that long at most, each way */
+    /** Sets the maximum one-way latency of a request. */
     void setSlowest(long nanos) {
         slowest = nanos;
     }
 
-    /** @param share of requests whose caller never learns what became of them */
+    /** Sets the fraction of requests whose outcome the caller never learns. */
     public void setUnknown(double share) {
         this.unknown = share;
     }
 
-    /** The watcher gets every image, late. It filters what it does not reach. */
+    /** Registers a watcher, which receives every image with a delay. The watcher itself must drop images while it is partitioned. */
     public void watch(Consumer<ClusterImage> watcher) {
         watchers.add(watcher);
     }
@@ -84,7 +89,7 @@ public final class SimMetadata {
     public void propose(Command command, Consumer<Reply> reply) {
         long there = chance.between(World.MILLI, slowest);
         boolean lost = chance.of(unknown);
-        // A lost request may have been carried out, or will be, when nobody waits for it any more.
+        // A lost request may have been executed, or may be executed after the caller has timed out.
         boolean late = lost && chance.of(0.5);
         if (late) there = chance.between(0, 3 * World.SECOND);
         boolean arrives = !lost || late || chance.of(0.5);
@@ -102,7 +107,7 @@ public final class SimMetadata {
         });
     }
 
-    /** A linearizable read. */
+    /** Reads the image linearizably. */
     public void read(Consumer<Reply> reply) {
         world.after(chance.between(World.MILLI, 8 * World.MILLI), () -> {
             boolean lost = chance.of(unknown);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Carries messages late, doubled, out of order or not at all, and refuses connections to processes that are gone. */
+/** A simulated network that delays, duplicates, reorders and drops messages. Connections to processes that are down fail immediately. */
 public final class SimNetwork {
 
     private static final long LATENCY_MIN = 100_000;
@@ -24,7 +24,7 @@ public final class SimNetwork {
     private double doubling;
     private double reordering;
 
-    /** Whether a process listens. */
+    /** Reports whether a process is listening. */
     public interface Process {
         boolean listens();
     }
@@ -57,7 +57,7 @@ public final class SimNetwork {
         misbehave(0, 0, 0);
     }
 
-    /** Whether a connection attempt would be refused at once: the machine is reached, and nobody listens. */
+    /** Returns whether a connection attempt would get "connection refused": the machine is reachable, but no process listens. */
     boolean refuses(String from, String to) {
         Process process = processes.get(to);
         return process != null && !process.listens() && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
@@ -67,7 +67,11 @@ public final class SimNetwork {
         return cut.contains(new Link(from, to));
     }
 
-    /** @param deliver runs at the receiver, who may be gone by then */
+    /**
+     * Sends a message.
+     *
+     * @param deliver runs at the receiver, which may be down by then
+     */
     public void send(String from, String to, Runnable deliver) {
         world.counts.messages++;
         var link = new Link(from, to);

@@ -17,15 +17,15 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with a disk, a clock and an address, and on it one process after the other. What is sent to it while none runs is lost. */
+/** A simulated machine with a disk, a clock and an address. It runs one process at a time. Messages that arrive while no process runs are lost. */
 public final class SimNode {
 
     /**
-     * What a request to this node ends with.
+     * The response to a request.
      *
-     * @param value of the key asked for, as of the answer; null: no such row, or no read
-     * @param epoch the highest that the node had seen when it answered
-     * @param viewEpoch the epoch of the last view that the node had adopted
+     * @param value the value of the requested key at the time of the response, or null if there is no such row or the request was not a read
+     * @param epoch the highest epoch that the node had seen when it responded
+     * @param viewEpoch the epoch of the last assignment that the node had adopted
      */
     record NodeAnswer(Answer answer, @Nullable Long value, long epoch, long viewEpoch) {
         NodeAnswer(Answer answer, @Nullable Long value, long epoch) {
@@ -80,21 +80,29 @@ public final class SimNode {
         return process == null ? null : process.leading();
     }
 
-    /** @throws NullPointerException if it does not run */
+    /**
+     * Returns the applied LSN.
+     *
+     * @throws NullPointerException if no process is running
+     */
     public long applied() {
         return running().applied();
     }
 
-    /** @throws NullPointerException if it does not run */
+    /**
+     * Returns the applied state.
+     *
+     * @throws NullPointerException if no process is running
+     */
     SimRows rows() {
         return running().rows();
     }
 
     private SimProcess running() {
-        return Objects.requireNonNull(process, address + " does not run");
+        return Objects.requireNonNull(process, address + " is not running");
     }
 
-    // ---- life
+    // ---- lifecycle
 
     void start() {
         starts++;
@@ -118,18 +126,22 @@ public final class SimNode {
         note(2, () -> "crashes, log to " + disk.last());
     }
 
-    /** An id that no node had before. */
+    /** Returns a new, unique node id. */
     NodeId nextId() {
         return new NodeId(address + "#" + ++identities);
     }
 
-    /** The disk is replaced by an empty one; the process must be down. */
+    /** Replaces the disk with an empty one. The process must be down. */
     void wipe() {
         disk = new SimDisk(simulation.bug.wipeKeepsId() ? disk.node : nextId());
         note(3, () -> "is wiped");
     }
 
-    /** The disk is replaced by a copy; the process must be down. @param older whether it is one of its own */
+    /**
+     * Replaces the disk with a copy. The process must be down.
+     *
+     * @param older whether it is an older copy of this node's own disk
+     */
     void replaceDisk(SimDisk copy, boolean older) {
         copy.crash(chance.between(copy.durable(), copy.last() + 1));
         if (older) copy.isCopyOf(disk);
@@ -137,7 +149,7 @@ public final class SimNode {
         note(7, () -> "is on " + (older ? "an older copy of its disk" : "a copy of the disk of " + copy.node) + ", log to " + disk.last());
     }
 
-    /** As an operator starts a node on a copied directory: another identity, with the log and the standing as they are. */
+    /** Adopts a copied directory, as an operator would: the node gets a new identity and keeps the log and the persistent state. */
     void adoptCopy(NodeId next) {
         disk = disk.copyAs(next);
         note(8, () -> "adopts the copy as " + next);
@@ -153,17 +165,17 @@ public final class SimNode {
         return disk.node.equals(identity) || identitiesHeld.contains(identity);
     }
 
-    /** Whether its identity is one that it was given, and not that of another node. */
+    /** Returns whether the disk's identity was created on this node, not copied from another. */
     boolean hasOwnDisk() {
         return disk.node.value().startsWith(address + "#");
     }
 
-    /** Whether it must not become primary. */
+    /** Returns whether the node has lost committed entries, and so must not become the primary. */
     boolean lacksCommitted() {
         return disk.lacksWhatItHeld() || disk.isRolledBack() && !group.ghost.hasCommitted(disk);
     }
 
-    /** Whether everything here is what was written, as far as anybody could know. */
+    /** Returns whether the node's data is free of corruption, including undetected corruption. */
     boolean isRight() {
         return disk.isRight() && (process == null || process.rows().isRight());
     }
@@ -191,17 +203,17 @@ public final class SimNode {
         applyMax = slow ? 100 * World.MILLI : World.MILLI;
     }
 
-    /** How long the next force takes. */
+    /** Returns a random duration for the next fsync. */
     long forceTime() {
         return chance.between(100_000, forceMax);
     }
 
-    /** How long the next entry takes to be applied. */
+    /** Returns a random duration for applying the next entry. */
     long applyTime() {
         return chance.between(10_000, applyMax);
     }
 
-    // ---- requests: of a node that is down nobody hears
+    // ---- requests; a node that is down never responds
 
     void view(GroupView view, Consumer<MemberReport> reply) {
         if (process != null) process.view(view, reply);
@@ -211,7 +223,11 @@ public final class SimNode {
         if (process != null) process.report(reply);
     }
 
-    /** @param request makes the event from the number under which it will be answered; deadlines are on this node's clock */
+    /**
+     * Submits a request.
+     *
+     * @param request creates the event from the request number; its deadlines are on this node's clock
+     */
     void ask(LongFunction<Event> request, int key, Consumer<NodeAnswer> reply) {
         if (process != null) process.ask(request, key, reply);
     }
@@ -228,7 +244,7 @@ public final class SimNode {
         if (process != null) process.hear(event);
     }
 
-    // ---- for planted bugs, around the core
+    // ---- for planted bugs, bypassing the state machine
 
     public void applyUpTo(long lsn) {
         running().applyUpTo(lsn);
@@ -238,7 +254,7 @@ public final class SimNode {
         running().answer(request, answer);
     }
 
-    /** The log loses what follows, and the process begins anew with the rest. */
+    /** Truncates the log after {@code keep} and restarts the process. */
     public void cut(long keep) {
         disk.truncateFrom(Math.max(keep, disk.checkpointLsn()) + 1);
         group.checkActive();
@@ -246,7 +262,7 @@ public final class SimNode {
         start();
     }
 
-    /** Installs what was fetched, whatever for, and the process begins anew with it. */
+    /** Installs the fetched snapshot unconditionally and restarts the process. */
     public void installFetched() {
         running().install();
         crash();

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a node, from its start to its crash: the real core, and a shell that carries its effects out on simulated disk and network. */
+/** One run of a node, from start to crash. It hosts the production state machine and executes its effects on the simulated disk and network. */
 final class SimProcess {
 
     private record Asked(Consumer<SimNode.NodeAnswer> reply, int key) {}
@@ -46,7 +46,7 @@ final class SimProcess {
     private @Nullable SimDisk fetched;
 
     private boolean ended;
-    private boolean diskFailed; // nothing is forced any more
+    private boolean diskFailed; // no further fsync completes
     private boolean paused;
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Asked> asked = new HashMap<>();
@@ -78,7 +78,7 @@ final class SimProcess {
         return core.leading();
     }
 
-    /** Nothing that it began goes on. */
+    /** Ends the process and cancels all its pending work. */
     void end() {
         ended = true;
     }
@@ -119,7 +119,11 @@ final class SimProcess {
         return core.report(node.nanos()).copy();
     }
 
-    /** @param request makes the event from the number under which it will be answered */
+    /**
+     * Submits a request.
+     *
+     * @param request creates the event from the request number
+     */
     void ask(LongFunction<Event> request, int key, Consumer<SimNode.NodeAnswer> reply) {
         whenAwake(() -> {
             long number = ++lastRequest;
@@ -141,7 +145,7 @@ final class SimProcess {
         whenAwake(() -> handle(event));
     }
 
-    // ---- the shell
+    // ---- event loop
 
     private void tick() {
         handle(new Event.Tick());
@@ -156,7 +160,7 @@ final class SimProcess {
         }
     }
 
-    /** Whatever holds it up, this node's core hears the event now. */
+    /** Passes an event to the state machine immediately, even if the process is paused. */
     void handle(Event event) {
         if (event instanceof Event.Received(var from, var message)) node.group.damage.receives(node, from, message);
         for (Event heard : simulation.bug.events(node, event)) {
@@ -244,7 +248,7 @@ final class SimProcess {
         return id == null ? SimEntry.checksum(frame.entryEpoch(), frame.lsn().value()) : new SimEntry(frame.entryEpoch(), id, (SimEntry.Change) frame.payload(), frame.index() + 1);
     }
 
-    /** All rows and files are read again, against the hashes that were written with them. */
+    /** Simulates a scrub, which verifies all rows and files against their stored checksums. */
     private void verify(Lsn lsn) {
         SimDisk verifying = node.disk;
         later(chance.between(20 * World.MILLI, 300 * World.MILLI), () -> {
@@ -259,7 +263,7 @@ final class SimProcess {
         Asked who = asked.remove(request);
         if (who == null) return;
         if (answer instanceof Answer.Readable && rows.isEvident(who.key)) {
-            // A row is held against its hash before it is returned.
+            // A row is verified against its checksum before it is returned.
             who.reply.accept(new SimNode.NodeAnswer(new Answer.Refused(new LynseError.Unavailable("row " + who.key + " is damaged", Duration.ofSeconds(1))), null, 0));
             later(0, () -> handle(new Event.CopyDamaged(CopyState.DAMAGED, "row " + who.key + " is not what was written")));
             return;
@@ -344,7 +348,7 @@ final class SimProcess {
         else if (!ended) work.run();
     }
 
-    /** Lost with this process, held while it is paused. */
+    /** Schedules work. It is dropped if the process ends, and deferred while the process is paused. */
     private void later(long delay, Runnable work) {
         world.after(delay, () -> {
             if (!ended) whenAwake(work);

@@ -11,15 +11,19 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One read of one group through a coordinator: attempt after attempt, until a member has answered or the time is over. */
+/** One read of one group through a coordinator. It retries until a member responds or the deadline passes. */
 final class SimRead {
 
-    /** After which a silent node counts as gone, and silent metadata likewise. */
+    /** The time after which an unresponsive node, or the metadata, counts as unavailable. */
     static final Duration DETECTION = Duration.ofMillis(1_500);
 
     private static final long ATTEMPT_MAX = 700 * World.MILLI;
 
-    /** What a client is told. @param unconfirmed why nobody confirmed that this is the newest state; empty: it was confirmed */
+    /**
+     * The result that a client receives.
+     *
+     * @param unconfirmed why the read could not be confirmed as current, or empty if it was confirmed
+     */
     record Told(SimNode.NodeAnswer answer, String unconfirmed) {}
 
     private final SimCoordinator coordinator;
@@ -33,7 +37,11 @@ final class SimRead {
     private int attempt;
     private boolean done;
 
-    /** @param deadline by the coordinator's clock */
+    /**
+     * Creates a read.
+     *
+     * @param deadline on the coordinator's clock
+     */
     SimRead(SimCoordinator coordinator, Simulation simulation, ShardGroupId group, int key, ReadAttempts first, long deadline, Consumer<Told> reply) {
         this.coordinator = coordinator;
         this.simulation = simulation;
@@ -78,7 +86,7 @@ final class SimRead {
     }
 
     private void answered(int number, Told told) {
-        if (done || number != attempt) return; // of an attempt that was given up
+        if (done || number != attempt) return; // the response belongs to an abandoned attempt
         if (!(told.answer.answer() instanceof Answer.Readable)) {
             failed(number);
             return;
@@ -87,7 +95,7 @@ final class SimRead {
         finish(new Told(told.answer, simulation.bug.toldUnconfirmed(told.unconfirmed)));
     }
 
-    /** Before it is tried again, the coordinator has its image confirmed: there may be another primary. */
+    /** Handles a failed attempt. The coordinator refreshes its image before the retry, because the primary may have changed. */
     private void failed(int number) {
         if (done || number != attempt) return;
         attempts = attempts.after(asked);

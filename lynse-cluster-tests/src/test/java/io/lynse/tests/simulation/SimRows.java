@@ -8,20 +8,28 @@ import java.util.LinkedHashMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Applied state: what an engine would hold, with the results that it remembers, and what is wrong with it. */
+/** The applied state of a simulated node: its rows, its cached write results, and any injected corruption. */
 final class SimRows {
 
-    /** @param evident whether the row's own hash tells that it is not what was written */
+    /**
+     * A corrupt value.
+     *
+     * @param evident whether the row's own checksum detects the corruption
+     */
     private record Wrong(long value, boolean evident) {}
 
-    /** @param value sum over all rows of a hash of each */
+    /**
+     * The checksum of all rows.
+     *
+     * @param value the sum of the rows' hashes
+     */
     record Sum(long value) implements Checksum {}
 
     private final TreeMap<Integer, Long> values = new TreeMap<>();
-    private final TreeMap<Integer, Wrong> wrong = new TreeMap<>(); // what these rows are here, until they are written anew
+    private final TreeMap<Integer, Wrong> wrong = new TreeMap<>(); // the corrupt values of rows, until they are overwritten
     private final LinkedHashMap<WriteId, Remembered> results = new LinkedHashMap<>();
 
-    /** Conditions are decided here, from applied state alone; an entry whose write id was applied before changes nothing. */
+    /** Applies an entry. Its condition is evaluated only against the applied state. An entry whose write id was already applied changes nothing. */
     SimEntry.Done apply(long lsn, SimEntry entry) {
         if (entry.isChecksum()) return new SimEntry.Done(true);
         Remembered before = results.get(entry.writeId());
@@ -42,7 +50,7 @@ final class SimRows {
         return outcome;
     }
 
-    /** The value that was written last, whatever is here now. */
+    /** Returns the value that was last written, ignoring any corruption. */
     @Nullable Long value(int key) {
         return values.get(key);
     }
@@ -67,9 +75,13 @@ final class SimRows {
         return values.equals(other.values);
     }
 
-    // ---- damage
+    // ---- corruption
 
-    /** @param instead what is there now, which nobody wrote */
+    /**
+     * Corrupts a row.
+     *
+     * @param instead the corrupt value, which no client wrote
+     */
     void alter(int key, long instead, boolean evident) {
         wrong.put(key, new Wrong(instead, evident));
     }
@@ -87,7 +99,7 @@ final class SimRows {
         return wrong.isEmpty();
     }
 
-    /** Whether reading everything again shows damage. */
+    /** Returns whether a scrub would detect corruption. */
     boolean showsDamage() {
         return wrong.values().stream().anyMatch(Wrong::evident);
     }

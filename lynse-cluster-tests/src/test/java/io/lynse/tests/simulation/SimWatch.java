@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A coordinator's watch over a shard group: the real core, and a shell that carries its actions out. Ends with the process. */
+/** A coordinator's monitor for one shard group. It hosts the production state machine and executes its actions. It ends with the coordinator process. */
 final class SimWatch {
 
     private static final long INTERVAL = 500 * World.MILLI;
@@ -27,7 +27,7 @@ final class SimWatch {
     private final Simulation simulation;
     private final ShardGroupId id;
     private final GroupWatch watch;
-    private final Map<String, MemberReport> said = new HashMap<>(); // by address, the last report
+    private final Map<String, MemberReport> said = new HashMap<>(); // the latest report, by URI
     private long wakesAt = Long.MAX_VALUE;
     private long wakes;
 
@@ -63,7 +63,7 @@ final class SimWatch {
             case GroupWatch.Action.Probe(MemberImage member) -> probe(member.uri(), group);
             case GroupWatch.Action.Bind(String uri, NodeId node) -> propose(new Command.BindNode(group.id(), uri, node));
             case GroupWatch.Action.Lead(var next) -> propose(next.command());
-            case GroupWatch.Action.SwitchOver _ -> throw new IllegalStateException("no node here is stopped, they are killed");
+            case GroupWatch.Action.SwitchOver _ -> throw new IllegalStateException("simulated nodes only crash, so no graceful switchover is expected");
             case GroupWatch.Action.AskOthers(var uris) -> coordinator.toOthers(id, new GroupWatch.Event.Asked(coordinator.address, uris));
             case GroupWatch.Action.TellReached(String to, String uri) -> coordinator.to(to, id, new GroupWatch.Event.ReachedByOther(uri));
             case GroupWatch.Action.TellLeader(String uri, NodeId node) -> coordinator.toLeader(id, new GroupWatch.Event.MetByOther(uri, node));

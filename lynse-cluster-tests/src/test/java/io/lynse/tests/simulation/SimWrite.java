@@ -12,7 +12,7 @@ import io.lynse.shard.replication.WriteId;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** One write to one group through a coordinator: attempt after attempt, until the group has answered or the deadline has come. */
+/** One write to one group through a coordinator. It retries until the group responds or the deadline passes. */
 final class SimWrite {
 
     private static final long ATTEMPT_MAX = 1_200 * World.MILLI;
@@ -29,7 +29,11 @@ final class SimWrite {
     private int attempt;
     private boolean done;
 
-    /** @param deadline by the coordinator's clock */
+    /**
+     * Creates a write.
+     *
+     * @param deadline on the coordinator's clock
+     */
     SimWrite(
             SimCoordinator coordinator, Simulation simulation, ShardGroupId group, WriteId id, SimEntry.Change change, int frames, long deadline, Consumer<Answer> reply) {
         this.coordinator = coordinator;
@@ -79,7 +83,7 @@ final class SimWrite {
     private void answered(int number, Answer answer, Epoch epoch) {
         if (done) return;
         switch (answer) {
-            // The result of the write id, whichever attempt brings it.
+            // All attempts share the write id, so a success from any of them is final.
             case Answer.Written written -> finish(written);
             case Answer.Refused(var error) when number == attempt -> {
                 switch (attempts.refused(error, epoch)) {
@@ -96,7 +100,7 @@ final class SimWrite {
                 attempt++;
                 pause();
             }
-            default -> {} // of an attempt that was given up
+            default -> {} // the response belongs to an abandoned attempt
         }
     }
 

@@ -18,10 +18,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One run: shard groups of two and three, coordinators, metadata, clients, and faults until the time is over; then peace, and a last look. */
+/** One run of a simulated cluster, with shard groups of up to three members, coordinators, metadata and clients. A period of random faults is followed by a fault-free period and the final checks. */
 public final class Simulation {
 
-    /** @param hash of the trace */
+    /**
+     * The result of a run.
+     *
+     * @param hash the hash of the trace
+     */
     record Outcome(long hash, World.Counts counts, int acknowledged) {}
 
     private static final long HOSTILE = 30 * World.SECOND;
@@ -46,7 +50,11 @@ public final class Simulation {
     private final Chance ends;
     private double crashAmid;
 
-    /** @param otherSize the members of a second group; 0: there is none */
+    /**
+     * The configuration of a simulated cluster.
+     *
+     * @param otherSize the size of the second group, or 0 if there is none
+     */
     private record Shape(Durability durability, int size, int otherSize, double trims, int applyLagMax) {
 
         static Shape random(Chance chance) {
@@ -103,7 +111,11 @@ public final class Simulation {
         return run(seed, PlantedBug.NONE, false);
     }
 
-    /** @throws Violation if a rule was broken */
+    /**
+     * Runs one seed.
+     *
+     * @throws Violation if an invariant is violated
+     */
     public static Outcome run(long seed, PlantedBug bug, boolean prints) {
         var simulation = new Simulation(seed, bug, prints, Shape::random);
         simulation.run();
@@ -137,17 +149,17 @@ public final class Simulation {
     }
 
     private boolean isHealed(SimGroup group) {
-        // A checksum entry may be on its way at any time, and another group may never come to rest.
+        // Wait for this group alone, because a checksum entry can be in flight at any time and another group may never become idle.
         for (int i = 0; i < 20 && !group.allApplied(); i++) world.runUntil(world.now() + 50 * World.MILLI);
         return group.isHealed();
     }
 
-    /** Of a calm cluster's primary nothing is left but its address, or it hangs: another one leads soon. */
+    /** Checks that the primary of a healthy cluster is replaced quickly after it crashes or hangs. */
     private void replacesWhoIsGone(SimGroup group) {
         ShardGroupImage before = group.image();
         network.healAll();
         world.runUntil(world.now() + 3 * World.SECOND);
-        if (!group.image().epoch().equals(before.epoch())) throw new Violation("a healthy primary stays", before + " became " + group.image());
+        if (!group.image().epoch().equals(before.epoch())) throw new Violation("a healthy primary is not replaced", before + " became " + group.image());
         SimNode primary = group.primary();
         if (group.nodes.size() == 1) {
             goesOnAlone(group, primary);
@@ -159,27 +171,27 @@ public final class Simulation {
         if (dies) primary.crash();
         else primary.pause();
         world.runUntil(world.now() + (dies ? REPLACED_DEAD : REPLACED_SILENT));
-        if (group.image().epoch().equals(before.epoch())) throw new Violation(dies ? "a dead primary is replaced at once" : "a silent primary is replaced", before.toString());
+        if (group.image().epoch().equals(before.epoch())) throw new Violation(dies ? "a dead primary is replaced immediately" : "an unresponsive primary is replaced", before.toString());
     }
 
-    /** The only member of its group has nobody to follow it: started again, it soon leads a new epoch, with everything. */
+    /** Checks that the only member of a group is promoted quickly after a restart, in the next epoch and with all its data. */
     private void goesOnAlone(SimGroup group, SimNode only) {
         ShardGroupImage before = group.image();
         only.crash();
         only.start();
         world.runUntil(world.now() + REPLACED_SILENT);
         if (!group.image().epoch().equals(before.epoch().next()) || only.leading() == null) {
-            throw new Violation("a member that is alone is promoted anew", before + " became " + group.image());
+            throw new Violation("a restarted sole member is promoted again", before + " became " + group.image());
         }
         for (int i = 0; i < 20 && !group.allApplied(); i++) world.runUntil(world.now() + 50 * World.MILLI);
         if (!group.allApplied()) throw new Violation("replicas are equal", only.address + " applied " + only.applied());
     }
 
-    /** Whoever holds the lease, by its own clock; one at most (rule 14), but for one whose clock stood still and that does not know. */
+    /** Returns the coordinator that holds the lease by its own clock, or null. There is at most one (rule 14 in docs/internals/replication-model.md), apart from a coordinator whose clock was suspended. */
     @Nullable SimCoordinator leader() {
         List<SimCoordinator> leading = coordinators.stream().filter(coordinator -> coordinator.leads().isPresent()).toList();
         List<SimCoordinator> sound = leading.stream().filter(coordinator -> !coordinator.clockStoodStill()).toList();
-        if (sound.size() > 1) throw new Violation("one coordinator leads", sound.stream().map(coordinator -> coordinator.address).toList().toString());
+        if (sound.size() > 1) throw new Violation("at most one coordinator is the leader", sound.stream().map(coordinator -> coordinator.address).toList().toString());
         return sound.isEmpty() ? null : sound.getFirst();
     }
 
@@ -201,7 +213,7 @@ public final class Simulation {
         return groups.stream().filter(group -> group.id.equals(id)).findFirst().orElseThrow();
     }
 
-    /** Whoever is at the member's address, the member or not. */
+    /** Returns the node at the member's address, even if it has a different identity. */
     @Nullable SimNode node(MemberImage member) {
         return nodes.get(member.uri());
     }
@@ -229,22 +241,26 @@ public final class Simulation {
         metadata.propose(command, reply);
     }
 
-    /** Linearizably. */
+    /** Reads the metadata linearizably. */
     void readMetadata(String from, Consumer<SimMetadata.Reply> reply) {
         if (network.isCut(from, "metadata") || network.isCut("metadata", from)) world.after(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
         else metadata.read(reply);
     }
 
-    /** A member is asked for an answer that nobody will confirm. */
+    /** Checks that a coordinator may fall back to an unconfirmed read: it must have lost contact with the metadata for long enough. */
     void waitsForNoPromotion(SimCoordinator coordinator) {
         long silence = world.now() - coordinator.heardAt();
-        // Its clock may run 5 % ahead.
+        // The coordinator's clock may run 5% fast.
         if (silence < SimRead.DETECTION.toNanos() * 9 / 10) {
-            throw new Violation("a read waits for a promotion that may come", coordinator.address + " heard the metadata " + silence / World.MILLI + " ms ago");
+            throw new Violation("no unconfirmed read while a failover is possible", coordinator.address + " last reached the metadata " + silence / World.MILLI + " ms ago");
         }
     }
 
-    /** @param command null: a read */
+    /**
+     * Sends a node's metadata request and converts the reply to an event.
+     *
+     * @param command the command to propose, or null for a read
+     */
     void metadata(SimNode node, @Nullable Command command, Consumer<Event> reply) {
         Consumer<SimMetadata.Reply> event = answer -> reply.accept(switch (answer) {
             case SimMetadata.Reply.Answered(_, ClusterImage after) -> new Event.GroupRead(after.group(node.group.id));
@@ -254,7 +270,11 @@ public final class Simulation {
         else readMetadata(node.address, event);
     }
 
-    /** @param chance of the client that asks */
+    /**
+     * Returns a random running coordinator, or null if there is none.
+     *
+     * @param chance the calling client's random stream
+     */
     @Nullable SimCoordinator anyCoordinator(Chance chance) {
         List<SimCoordinator> running = coordinators.stream().filter(SimCoordinator::isUp).toList();
         return running.isEmpty() ? null : running.get(chance.below(running.size()));

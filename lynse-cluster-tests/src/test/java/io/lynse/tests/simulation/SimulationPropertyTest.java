@@ -10,10 +10,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * No rule is broken, whatever the seed. {@code -Dlynse.seeds=N} runs N seeds from {@code -Dlynse.seed=S} on; with
- * {@code -Dlynse.trace=true} every line of the trace is printed.
- */
+/** Checks that no seed violates an invariant. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}. {@code -Dlynse.trace=true} prints the trace. */
 class SimulationPropertyTest {
 
     private static final long FIRST = Long.getLong("lynse.seed", 1);
@@ -48,26 +45,26 @@ class SimulationPropertyTest {
         print("faults", passed, counts -> counts.faults);
         print("promotions", passed, counts -> counts.promotions);
         print("switchovers among them", passed, counts -> counts.switchovers);
-        print("forced ones among them", passed, counts -> counts.forced);
-        print("acknowledged writes lost by force", passed, counts -> counts.lostByForce);
-        print("reads of what was lost by force", passed, counts -> counts.readsOfLost);
+        print("forced promotions among them", passed, counts -> counts.forced);
+        print("writes lost by forced promotions", passed, counts -> counts.lostByForce);
+        print("reads from a lost history branch", passed, counts -> counts.readsOfLost);
         print("writes over several groups", passed, counts -> counts.writesOverGroups);
-        print("partial ones among them", passed, counts -> counts.partialWrites);
+        print("partial writes among them", passed, counts -> counts.partialWrites);
         print("disks replaced by copies", passed, counts -> counts.copiedDisks);
         print("primaries restored from an old disk", passed, counts -> counts.restoredPrimaries);
-        print("leases given up to whoever reaches more", passed, counts -> counts.leasesGivenUp);
-        print("stale reads of the documented exception", passed, counts -> counts.staleReads);
-        print("reads that nobody confirmed, and told so", passed, counts -> counts.unconfirmedReads);
-        print("stale ones among them", passed, counts -> counts.staleUnconfirmedReads);
-        print("copies damaged", passed, counts -> counts.damages);
-        print("reads of wrong rows with a right hash", passed, counts -> counts.damagedReads);
-        print("decisions where nobody could tell", passed, counts -> counts.decisions);
-        print("checksum entries that a wrong state outlasted", passed, counts -> counts.missed);
-        print("groups with a wrong row in every copy", passed, counts -> counts.spread);
+        print("leases released for lack of connectivity", passed, counts -> counts.leasesGivenUp);
+        print("stale reads at a deposed primary", passed, counts -> counts.staleReads);
+        print("reads marked as unconfirmed", passed, counts -> counts.unconfirmedReads);
+        print("stale reads among them", passed, counts -> counts.staleUnconfirmedReads);
+        print("injected corruptions", passed, counts -> counts.damages);
+        print("reads of undetectably corrupt rows", passed, counts -> counts.damagedReads);
+        print("divergences decided by an operator", passed, counts -> counts.decisions);
+        print("checksum entries that missed a divergence", passed, counts -> counts.missed);
+        print("groups with a corrupt row on all members", passed, counts -> counts.spread);
         print("groups that wait for a lost disk", passed, counts -> counts.waitingForOperators);
         System.out.println(passed.size() + " passed, " + failed + " failed");
         assertThat(failed).isZero();
-        if (SEEDS < 100) return; // too few for a mean
+        if (SEEDS < 100) return; // too few seeds for a meaningful mean
         assertThat(mean(passed, counts -> counts.messages)).isGreaterThanOrEqualTo(1_000);
         assertThat(mean(passed, counts -> counts.operations)).isGreaterThanOrEqualTo(100);
         assertThat(mean(passed, counts -> counts.faults)).isGreaterThanOrEqualTo(10);
@@ -79,7 +76,7 @@ class SimulationPropertyTest {
         assertThat(Simulation.run(FIRST).hash()).isEqualTo(Simulation.run(FIRST).hash()).isNotEqualTo(Simulation.run(FIRST + 1).hash());
     }
 
-    /** Not only in one process: no hash of an object's identity, and no order that differs from start to start, finds its way in. */
+    /** Runs the seeds in a second JVM, to check that no identity hash code or unstable iteration order affects the trace. */
     @Test
     void oneSeedIsOneRunInEveryProcess() throws Exception {
         Process other = new ProcessBuilder(
@@ -94,12 +91,16 @@ class SimulationPropertyTest {
         assertThat(told).isEqualTo(hash(FIRST));
     }
 
-    /** @param args a seed; a hash of its trace and of those that follow is printed */
+    /**
+     * Prints the combined trace hash of consecutive seeds.
+     *
+     * @param args the first seed
+     */
     static void main(String[] args) {
         System.out.println(hash(Long.parseLong(args[0])));
     }
 
-    /** Of so many runs that every kind of fault is among them. */
+    /** Returns the combined trace hash of enough seeds to cover every kind of fault. */
     private static String hash(long first) {
         long hash = 0;
         for (long seed = first; seed < first + 30; seed++) hash = 31 * hash + Simulation.run(seed).hash();
@@ -121,7 +122,7 @@ class SimulationPropertyTest {
     private static void print(String what, List<World.Counts> runs, ToLongFunction<World.Counts> count) {
         long[] sorted = runs.stream().mapToLong(count).sorted().toArray();
         if (sorted.length == 0) return;
-        System.out.printf("%-42s per seed: mean %.2f, least %d, median %d, most %d%n",
+        System.out.printf("%-42s per seed: mean %.2f, min %d, median %d, max %d%n",
                 what, mean(runs, count), sorted[0], sorted[sorted.length / 2], sorted[sorted.length - 1]);
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-/** A rule was broken. */
+/** Thrown when an invariant is violated. The message starts with the invariant's name, which {@link PlantedBugsTest} matches. */
 public final class Violation extends RuntimeException {
 
     public Violation(String rule, String what) {

@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
-/** Virtual time, the origin of all chance, and the trace of one run. */
+/** The virtual clock, event queue, random streams and trace of one run. */
 public final class World {
 
     public static final long MILLI = 1_000_000;
@@ -20,7 +20,7 @@ public final class World {
 
     public final Counts counts = new Counts();
 
-    /** What happened how often, for the distribution that is printed. */
+    /** Event counts for the printed statistics. */
     public static final class Counts {
         long events;
         public long messages;
@@ -28,26 +28,30 @@ public final class World {
         public long faults;
         long promotions;
         long writesOverGroups;
-        long partialWrites; // of them
+        long partialWrites; // a subset of writesOverGroups
         long copiedDisks;
         long restoredPrimaries; // primaries started on an old copy of their disk
-        long switchovers; // of the promotions
-        long forced; // of the promotions
-        long lostByForce; // acknowledged writes
-        long readsOfLost; // of members that had not heard of a forced promotion
-        long leasesGivenUp; // because another coordinator reached more
-        long staleReads; // of the documented exception
-        long unconfirmedReads; // that said so
-        long staleUnconfirmedReads; // of them
+        long switchovers; // a subset of promotions
+        long forced; // a subset of promotions
+        long lostByForce; // acknowledged writes that forced promotions lost
+        long readsOfLost; // reads at members that did not know of a forced promotion
+        long leasesGivenUp; // because another coordinator could reach more nodes
+        long staleReads; // default reads at a deposed primary, a documented exception
+        long unconfirmedReads; // reads marked as unconfirmed
+        long staleUnconfirmedReads; // a subset of unconfirmedReads
         long damages;
-        long damagedReads; // of rows that no hash betrays, before the copy was found out
-        long decisions; // of a person, because members differed and nobody could tell who was right
-        int missed; // checksum entries that a wrong state outlasted
-        long spread; // runs that end with such a row in every copy
-        long waitingForOperators; // runs that end with a group whose primary's disk is lost
+        long damagedReads; // reads of corrupt rows with valid checksums, before the divergence was detected
+        long decisions; // divergences without a majority, which the operator decided
+        int missed; // the most checksum entries for which a divergence went undetected
+        long spread; // groups that end with an undetectably corrupt row on every member
+        long waitingForOperators; // groups that end blocked because their primary's disk is lost
     }
 
-    /** @param prints whether every line of the trace goes to standard output */
+    /**
+     * Creates a world.
+     *
+     * @param prints whether to print the trace to standard output
+     */
     public World(long seed, boolean prints) {
         this.seed = seed;
         this.prints = prints;
@@ -61,7 +65,7 @@ public final class World {
         tasks.add(new Task(now + Math.max(0, delay), order++, work));
     }
 
-    /** Runs until then, or until nothing is left to do. */
+    /** Runs all tasks that are due up to {@code end}, then advances the clock to it. */
     public void runUntil(long end) {
         while (!tasks.isEmpty() && tasks.peek().at <= end) {
             Task task = tasks.remove();
@@ -72,12 +76,17 @@ public final class World {
         now = end;
     }
 
-    /** The stream of chance of one part of this world. */
+    /** Returns the random stream of a component. The name is part of the seed. */
     public Chance chance(String whose) {
         return new Chance(seed, whose);
     }
 
-    /** @param what stands for the line in the hash; the text is made only when it is printed */
+    /**
+     * Adds an event to the trace.
+     *
+     * @param what the code that represents the event in the hash
+     * @param text evaluated only if the trace is printed
+     */
     void trace(long what, Supplier<String> text) {
         hash = (hash ^ now) * 0x100000001b3L;
         hash = (hash ^ what) * 0x100000001b3L;

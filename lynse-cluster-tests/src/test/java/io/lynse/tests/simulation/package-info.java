@@ -1,7 +1,4 @@
-/**
- * Whole clusters on one thread with virtual time: the real protocol cores, and a network, disks, metadata and processes that fail
- * as a seed says. One seed is one run, bit for bit.
- */
+/** Deterministic simulation of whole clusters, on one thread and in virtual time. It runs the production state machines on a simulated network, disks, metadata and processes, which fail as the seed dictates. The same seed always produces exactly the same run. */
 @NullMarked
 package io.lynse.tests.simulation;
 

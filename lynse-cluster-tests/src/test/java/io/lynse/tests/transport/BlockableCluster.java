@@ -20,10 +20,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The group {@code sg0}, a primary whose gRPC port can be closed and a replica; the group {@code sg1} of one node, which keeps the metadata; and a
- * coordinator. All in this JVM, over real sockets.
- */
+/** An in-process cluster on real sockets. Group {@code sg0} has a replica and a primary whose gRPC port can be blocked. Group {@code sg1} has one node, which stores the metadata. There is one coordinator. */
 final class BlockableCluster implements AutoCloseable {
 
     private final List<Server> running = new ArrayList<>();
@@ -62,7 +59,7 @@ final class BlockableCluster implements AutoCloseable {
         return api.clusterInfo();
     }
 
-    /** By which way the coordinator reaches the primary of {@code sg0}. */
+    /** Returns the transport that the coordinator uses for the primary of {@code sg0}. */
     String transport() throws IOException {
         return info().at("/shard_groups/0/nodes/0/transport").asString("");
     }

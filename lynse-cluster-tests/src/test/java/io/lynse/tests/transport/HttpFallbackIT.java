@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/** The gRPC port of a primary is closed while clients work, its HTTP port is not; then it is opened again. */
+/** Blocks a primary's gRPC port, but not its HTTP port, while clients send requests. The port is then unblocked again. */
 class HttpFallbackIT {
 
     private static final Duration LONG = Duration.ofSeconds(180);
@@ -59,7 +59,7 @@ class HttpFallbackIT {
 
             cluster.grpc.cut(how);
             goesOn(clients, "http");
-            assertThat(keyed("before").text()).as("a request that was done by gRPC is not done again").isEqualTo(first.text());
+            assertThat(keyed("before").text()).as("a write over gRPC is deduplicated over HTTP").isEqualTo(first.text());
             await().atMost(LONG).untilAsserted(() -> {
                 Troubleshooting.assertTold("Data RPC is not used", cluster.info().path("degraded_reasons").toString());
                 assertThat(cluster.api.get("/metrics").text()).contains("lynse_node_transport{group=\"sg0\",node=\"" + cluster.primaryUri() + "\",transport=\"http\"} 1.0");
@@ -68,20 +68,20 @@ class HttpFallbackIT {
 
             cluster.grpc.heal(how);
             goesOn(clients, "grpc");
-            assertThat(keyed("meanwhile").text()).as("nor one that was done by HTTP").isEqualTo(second.text());
+            assertThat(keyed("meanwhile").text()).as("a write over HTTP is deduplicated over gRPC").isEqualTo(second.text());
             clients.close();
             assertThat(clients.failures()).isEmpty();
             added = clients.added();
         }
         JsonNode after = cluster.info().at("/shard_groups/0");
         assertThat(after.path("primary")).isEqualTo(before.path("primary"));
-        assertThat(after.path("primary_epoch")).as("nobody was promoted").isEqualTo(before.path("primary_epoch"));
+        assertThat(after.path("primary_epoch")).as("no member was promoted").isEqualTo(before.path("primary_epoch"));
         cluster.api.call("/restore", with("ids", SixKinds.STANDING));
-        assertThat(cluster.api.call("/collection_shape", rows).at("/shape/0").asInt()).as("each row once").isEqualTo(added + SixKinds.STANDING.size() + 2);
+        assertThat(cluster.api.call("/collection_shape", rows).at("/shape/0").asInt()).as("each row is stored once").isEqualTo(added + SixKinds.STANDING.size() + 2);
         awaitActiveReplica();
     }
 
-    /** More than one message each way. */
+    /** The request and the response each span several messages. */
     @Test
     void aLargeBatchAndItsAnswerGoByHttp() throws IOException {
         int count = 2000;
@@ -111,7 +111,7 @@ class HttpFallbackIT {
         await().atMost(LONG).until(() -> cluster.info().at("/shard_groups/0/replicas/0/state").asString("").equals("active"));
     }
 
-    /** Every kind of request is done some more times once the primary is reached by that way. */
+    /** Waits until the coordinator uses the transport, and until every kind of request has succeeded a few more times. */
     private void goesOn(SixKinds clients, String transport) {
         await("reached by " + transport).atMost(LONG).until(() -> cluster.transport().equals(transport));
         int done = clients.least();
@@ -120,7 +120,7 @@ class HttpFallbackIT {
         assertThat(transport()).isEqualTo(transport);
     }
 
-    /** As {@link BlockableCluster#transport}, from the next probe that was answered: one may come too late. */
+    /** Like {@link BlockableCluster#transport}, but waits for a successful probe, because a probe can time out. */
     private static String transport() {
         return await().atMost(LONG).until(cluster::transport, now -> !now.isEmpty());
     }
@@ -128,7 +128,7 @@ class HttpFallbackIT {
     private ApiResponse keyed(String key) throws IOException {
         Map<String, Object> row = with("ids", List.of(key));
         row.put("vectors", List.of(List.of(3, 3)));
-        return cluster.api.send("POST", "/add", Map.of("Content-Type", "application/json", "Idempotency-Key", key), Api.JSON.writeValueAsBytes(row)).orFail("an add under a key");
+        return cluster.api.send("POST", "/add", Map.of("Content-Type", "application/json", "Idempotency-Key", key), Api.JSON.writeValueAsBytes(row)).orFail("an add with an idempotency key");
     }
 
     private Map<String, Object> with(String field, Object value) {

@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Clients that do, each, one of the six kinds of requests over and over; none of them sends a request twice. */
+/** Six clients that each repeat one kind of request. None of them retries. */
 final class SixKinds implements AutoCloseable {
 
-    /** A whole cluster shares this process with the clients: a small machine must have time for it, too. */
+    /** The cluster runs in the same process, so leave it CPU time on a small machine. */
     private static final long PAUSE_NANOS = 50_000_000;
 
-    private static final int ROWS = 16; // enough to lie in every group
+    private static final int ROWS = 16; // enough to reach every group
     private static final List<List<Integer>> VECTORS = IntStream.range(0, ROWS).mapToObj(i -> List.of(1, i)).toList();
     static final List<Integer> STANDING = IntStream.range(0, ROWS).boxed().toList();
 
@@ -35,7 +35,11 @@ final class SixKinds implements AutoCloseable {
         Map<String, ?> body(int time);
     }
 
-    /** @param collection of two dimensions */
+    /**
+     * Starts the clients.
+     *
+     * @param collection a collection with two dimensions
+     */
     SixKinds(Api api, Map<String, Object> collection) {
         this.api = api;
         this.collection = collection;
@@ -68,7 +72,7 @@ final class SixKinds implements AutoCloseable {
         });
     }
 
-    /** How often the kind was done that was done least. */
+    /** Returns the lowest success count of any kind of request. */
     int least() {
         return done.values().stream().mapToInt(AtomicInteger::get).min().orElseThrow();
     }
@@ -81,7 +85,7 @@ final class SixKinds implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /** Until the last request of each is answered. */
+    /** Stops the clients and waits for their last responses. */
     @Override
     public void close() {
         over = true;

@@ -1,4 +1,4 @@
-/** By which way coordinators reach shard nodes. */
+/** Tests of the transports between coordinators and shard nodes. */
 @NullMarked
 package io.lynse.tests.transport;
 

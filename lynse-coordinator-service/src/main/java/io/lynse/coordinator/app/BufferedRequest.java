@@ -6,7 +6,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.ByteArrayInputStream;
 
-/** A request whose body has been read, for whoever reads it next. */
+/** Wraps a request whose body has already been consumed, so that the body can be read again. */
 final class BufferedRequest extends HttpServletRequestWrapper {
 
     private final byte[] body;
@@ -52,7 +52,7 @@ final class BufferedRequest extends HttpServletRequestWrapper {
 
             @Override
             public void setReadListener(ReadListener listener) {
-                throw new IllegalStateException("read by the thread of the request alone");
+                throw new IllegalStateException("non-blocking reads are not supported");
             }
         };
     }

@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The two pages that only a coordinator has (wire contract 8.3, 8.4). */
+/** Serves {@code /cluster_info} and {@code /coordinator_status}, which only a coordinator has. */
 @RestController
 final class ClusterController {
 
@@ -41,7 +41,7 @@ final class ClusterController {
 
     private List<Problem> metadataTroubles() {
         var troubles = new ArrayList<>(MetadataPage.troubles(authority.ownersHealth(), owners.status()));
-        // An image that may lag here is no proof that the owners know as little.
+        // If the local image may be stale, it does not prove that the owners' metadata is outdated too.
         if (authority.ownersHealth().whyImageMayBeOld().isEmpty()) health.olderMetadata(authority.image()).ifPresent(message -> troubles.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, message)));
         return troubles;
     }

@@ -25,12 +25,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /cluster_info}: the metadata, and beside it how every group and node is now, and what is wrong. */
+/** Builds the {@code /cluster_info} response: the metadata, the current status of each group and node, and the reasons why the cluster is degraded. */
 final class ClusterInfo {
 
     private ClusterInfo() {}
 
-    /** @param metadataTroubles what is wrong with the keepers of the metadata */
+    /**
+     * Builds the response.
+     *
+     * @param metadataTroubles current problems with the metadata owners
+     */
     static Map<String, @Nullable Object> of(ClusterImage image, ClusterHealth health, List<Problem> metadataTroubles, boolean withTables) {
         Map<String, @Nullable Object> document = StateDocument.of(image, withTables);
         var groups = new ArrayList<Map<String, @Nullable Object>>();
@@ -105,7 +109,7 @@ final class ClusterInfo {
         for (ShardGroupImage group : image.groups().values()) {
             GroupStatus status = health.group(group.id()).orElse(null);
             if (status == null || !status.leads()) {
-                troubles.add(new Problem(problemCode(status).orElseThrow(), "shard group " + group.id() + " has no leading primary: " + (status == null ? "not probed yet" : status.reason())));
+                troubles.add(new Problem(problemCode(status).orElseThrow(), "shard group " + group.id() + " has no working primary: " + (status == null ? "not probed yet" : status.reason())));
             }
             for (MemberImage member : group.members()) {
                 health.node(member.uri()).filter(node -> !node.healthy()).ifPresent(node ->
@@ -119,24 +123,23 @@ final class ClusterInfo {
                         .forEach(replica -> troubles.add(new Problem(ProblemCode.REPLICA_OUT_OF_SYNC, behind(group, replica))));
             }
             health.compared(group).filter(compared -> !compared.differing().isEmpty()).ifPresent(compared -> troubles.add(
-                    new Problem(ProblemCode.REPLICAS_DIVERGED, "shard group " + group.id() + ": " + String.join(", ", compared.differing()) + " and its primary have different rows (" + compared.where()
-                            + "), and nobody can tell whose are right: a person has the wrong copy rebuilt")));
+                    new Problem(ProblemCode.REPLICAS_DIVERGED, "shard group " + group.id() + ": rows differ between the primary and " + String.join(", ", compared.differing()) + " (" + compared.where() + "); no majority shows which data is correct, so an operator must choose the member to rebuild")));
             int active = group.activeMembers().size();
             int minimum = image.durability().minActiveMembers();
             long away = away(group, health);
             if (active < minimum) {
-                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " takes no writes: it has " + active + " active members, min_active_members is " + minimum));
+                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: it has " + active + " active members, min_active_members is " + minimum));
             } else if (minimum > 1 && active - away < minimum) {
-                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " takes no writes: " + away + " of its " + active
-                        + " active members do not answer, min_active_members is " + minimum));
+                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: " + away + " of its " + active
+                        + " active members are unresponsive, min_active_members is " + minimum));
             } else if (image.durability().mirrors() && active == 1 && !group.replicas().isEmpty()) {
-                troubles.add(new Problem(ProblemCode.NO_ACTIVE_REPLICA, "shard group " + group.id() + " has no active replica: its newest rows are on one disk"));
+                troubles.add(new Problem(ProblemCode.NO_ACTIVE_REPLICA, "shard group " + group.id() + " has no active replica: recent writes are stored only on the primary"));
             }
         }
         return troubles;
     }
 
-    /** How many active members neither answer here nor to their primary. They stay active as long as writes need them. */
+    /** Counts the in-sync members that neither this coordinator nor their primary can reach. They stay in the in-sync set while {@code min_active_members} requires it. */
     private static long away(ShardGroupImage group, ClusterHealth health) {
         NodeReport primary = health.node(group.primary().uri()).map(NodeStatus::report).orElse(null);
         return group.activeMembers().stream()
@@ -145,7 +148,7 @@ final class ClusterInfo {
                 .count();
     }
 
-    /** Members that answer here and do not reach each other. Who does not answer here either is told of already. */
+    /** Reports healthy members that cannot reach each other. Unhealthy members are reported separately. */
     private static List<Problem> unreached(ShardGroupImage group, ClusterHealth health) {
         var troubles = new ArrayList<Problem>();
         for (MemberImage member : group.members()) {
@@ -154,7 +157,7 @@ final class ClusterInfo {
             new TreeMap<>(report.unreached()).forEach((uri, reason) -> {
                 if (health.node(uri).filter(NodeStatus::healthy).isPresent()) {
                     troubles.add(new Problem(ProblemCode.PEER_UNREACHABLE, member.uri() + " cannot reach " + uri + ", a member of its shard group: " + reason
-                            + "; members need each other's gRPC ports, and must take each other's keys"));
+                            + "; check that the members can reach each other's gRPC ports and accept each other's API keys"));
                 }
             });
         }
@@ -163,6 +166,6 @@ final class ClusterInfo {
 
     private static String behind(ShardGroupImage group, ReplicaImage replica) {
         return "replica " + replica.member().uri() + " of shard group " + group.id() + " is " + replica.state().text()
-                + ": it cannot take over; while it runs and reaches its primary it comes back by itself";
+                + ": it cannot be promoted automatically until it has caught up with its primary";
     }
 }

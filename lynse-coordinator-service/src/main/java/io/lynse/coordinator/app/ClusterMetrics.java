@@ -33,10 +33,10 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as this coordinator sees it, in numbers. A group or a member that is added while it runs gets its numbers, too. */
+/** Exports this coordinator's view of the cluster as metrics. Groups and members that are added at run time are registered automatically. */
 final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
-    /** So long a thread waits for a change before it looks whether it is still wanted. */
+    /** The longest time that the background thread waits for a metadata change before it checks for interruption. */
     private static final Duration LOOK = Duration.ofMinutes(1);
 
     private final MetadataAuthority authority;
@@ -45,7 +45,7 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private final OwnerKeeper owners;
     private final LeaseKeeper lease;
     private final Promotions promotions;
-    private final Set<String> bound = new HashSet<>(); // by one thread at a time
+    private final Set<String> bound = new HashSet<>(); // accessed by one thread at a time
     private volatile @Nullable Thread following;
 
     ClusterMetrics(
@@ -62,21 +62,21 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         TaggedCircuitBreakerMetrics.ofCircuitBreakerRegistry(breakers).bindTo(registry);
         Gauge.builder("lynse.meta.epoch", authority, source -> source.image().metaEpoch()).description("version of the cluster's metadata").register(registry);
-        Gauge.builder("lynse.meta.owners", authority, source -> source.ownersHealth().owners().size()).description("nodes that keep the cluster's metadata").register(registry);
+        Gauge.builder("lynse.meta.owners", authority, source -> source.ownersHealth().owners().size()).description("number of metadata owners").register(registry);
         Gauge.builder("lynse.meta.owners.healthy", authority, source -> source.ownersHealth().healthy())
-                .description("those of them that answer, belong to the group and hear its leader")
+                .description("metadata owners that respond, belong to the Raft group and are in contact with its leader")
                 .register(registry);
         Gauge.builder("lynse.meta.decides", authority, source -> source.ownersHealth().decides() ? 1 : 0)
-                .description("1 while the cluster's metadata can change; at 0 there is no failover")
+                .description("1 while the cluster metadata can be changed; failover is impossible at 0")
                 .register(registry);
         Gauge.builder("lynse.metadata.degraded", owners, source -> source.status().degraded() || authority.ownersHealth().rollback() != null ? 1 : 0)
-                .description("1 while an owner of the cluster's metadata is away or without its copy, or all were put back to an older one")
+                .description("1 while a metadata owner is unreachable or has lost its data, or the metadata was rolled back on all owners")
                 .register(registry);
         Gauge.builder("lynse.coordinator.leads", lease, source -> source.leads().isPresent() ? 1 : 0)
-                .description("1 while this coordinator leads")
+                .description("1 while this coordinator is the leader")
                 .register(registry);
         Gauge.builder("lynse.lease.epoch", authority, source -> source.image().lease().epoch().value())
-                .description("epoch of the coordinators' lease; it grows with every change of the leader")
+                .description("epoch of the coordinator lease; increases with each change of leader")
                 .register(registry);
         ClusterImage first = authority.image();
         bindGroups(registry, first);
@@ -107,21 +107,21 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
                 .register(registry);
         Gauge.builder("lynse.group.leads", health, source -> source.group(group).filter(GroupStatus::leads).isPresent() ? 1 : 0)
                 .tag("group", group.value())
-                .description("1 while the group's primary leads")
+                .description("1 while the shard group has a working primary")
                 .register(registry);
-        for (PromotionCause cause : PromotionCause.values()) { // each from 0 on, or the first one would be no increase
+        for (PromotionCause cause : PromotionCause.values()) { // registered at 0, so that the first promotion shows as an increase
             FunctionCounter.builder("lynse.promotions", promotions, source -> source.count(group, cause))
                     .tag("group", group.value())
                     .tag("cause", cause.text())
-                    .description("new primary epochs of the shard group that this coordinator had decided, by cause")
+                    .description("promotions in the shard group that this coordinator initiated, by cause")
                     .register(registry);
         }
     }
 
     private void bindMember(MeterRegistry registry, ShardGroupId group, String uri) {
-        figure(registry, "lynse.node.healthy", group, uri, "1 while the node answers and is who it should be", is(group, uri, NodeStatus::healthy));
+        figure(registry, "lynse.node.healthy", group, uri, "1 while the node responds and has the expected identity", is(group, uri, NodeStatus::healthy));
         for (Transport transport : Transport.values()) {
-            figure(registry, "lynse.node.transport", group, uri, "1 for the way by which calls go to the node; http while its gRPC port cannot be reached",
+            figure(registry, "lynse.node.transport", group, uri, "1 for the transport used to call the node; http while its gRPC port is unreachable",
                     is(group, uri, node -> node.transport() == transport), "transport", transport.toString());
         }
         for (ReplicaState state : ReplicaState.values()) {
@@ -129,25 +129,22 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
                     .tag("group", group.value())
                     .tag("node", uri)
                     .tag("state", state.text())
-                    .description("1 for the state of a replica; a primary has none, nor has a replica that nobody waits for")
+                    .description("1 for the replica's current state; always 0 for a primary or an asynchronous replica")
                     .register(registry);
         }
         Gauge.builder("lynse.replica.differs", health, source -> source.differs(authority.image().group(group), uri) ? 1 : 0)
                 .tag("group", group.value())
                 .tag("node", uri)
-                .description("1 while the member has other rows than its primary and nobody can tell whose are right")
+                .description("1 while the member's rows differ from its primary's and no majority shows which are correct")
                 .register(registry);
-        figure(registry, "lynse.replication.lag.entries", group, uri, "entries of its primary's log that the member lacks", behind(group, uri, lag -> lag.entries()));
-        figure(registry, "lynse.replication.lag.seconds", group, uri, "since its primary was first seen to have an entry that the member lacks",
+        figure(registry, "lynse.replication.lag.entries", group, uri, "replication lag of the member, in log entries", behind(group, uri, lag -> lag.entries()));
+        figure(registry, "lynse.replication.lag.seconds", group, uri, "seconds since the primary was first seen with an entry that the member lacks",
                 behind(group, uri, lag -> lag.time().toMillis() / 1000.0));
-        figure(registry, "lynse.replication.files.bytes.done", group, uri, "of a copy by files that the member takes", files(group, uri, FilesTaken::bytesDone));
-        figure(registry, "lynse.replication.files.bytes", group, uri, "of that copy as a whole", files(group, uri, FilesTaken::bytesTotal));
+        figure(registry, "lynse.replication.files.bytes.done", group, uri, "bytes received so far in the member's current rebuild", files(group, uri, FilesTaken::bytesDone));
+        figure(registry, "lynse.replication.files.bytes", group, uri, "total bytes of the member's current rebuild", files(group, uri, FilesTaken::bytesTotal));
     }
 
-    /**
-     * Of whoever is the member at that address now. What is not known is no number; nor is what was heard last of a node that has left the group,
-     * or an alert would tell of it for ever.
-     */
+    /** Registers a gauge for the member that currently has this address. The value is NaN if it is unknown or if the node has left the group. Keeping the last value of a removed node would make alerts fire forever. */
     private static void figure(
             MeterRegistry registry, String name, ShardGroupId group, String uri, String description, Supplier<Optional<Double>> now, String... tags) {
         Gauge.builder(name, () -> now.get().orElse(Double.NaN))
@@ -162,7 +159,7 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
         return authority.image().group(group).members().stream().filter(member -> member.uri().equals(uri)).findFirst();
     }
 
-    /** 0 also for a member that was not probed yet. */
+    /** Returns a 0-or-1 gauge value. It is 0 for a member that has not been probed yet. */
     private Supplier<Optional<Double>> is(ShardGroupId group, String uri, Predicate<NodeStatus> what) {
         return () -> member(group, uri).map(_ -> health.node(uri).filter(what).isPresent() ? 1.0 : 0.0);
     }

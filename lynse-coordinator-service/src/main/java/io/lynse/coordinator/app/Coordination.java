@@ -18,7 +18,7 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** This coordinator among the others: who leads, and what they tell each other. */
+/** Configures leader election and communication between coordinators. */
 @Configuration(proxyBeanMethods = false)
 class Coordination {
 
@@ -49,7 +49,7 @@ class Coordination {
         return new PeerController(heartbeat, keys);
     }
 
-    /** Behind those of the API: nobody's request is sent on before its key and size were looked at here. */
+    /** Runs after the API's filters, so that a request is forwarded only after its API key and size are checked. */
     @Bean
     FilterRegistrationBean<ForwardFilter> forwardFilter(LeaseKeeper lease, MetadataAuthority authority, CoordinatorSettings settings, HttpApiSettings http, Tls tls) {
         var registration = new FilterRegistrationBean<>(new ForwardFilter(lease, authority, settings.coordinatorUri(), http.requestTimeout(), tls.context()));

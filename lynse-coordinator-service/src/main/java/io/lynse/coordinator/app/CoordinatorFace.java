@@ -6,9 +6,9 @@ import io.lynse.http.app.ServiceFace;
 import java.util.Map;
 
 /**
- * What a coordinator says on the open paths: always in the envelope (wire contract 10.1). It is ready once it has judged every group,
- * whatever the verdict: one lost group must not take the others from the clients, as a load balancer would. {@code /cluster_info} tells
- * which group is missing, and every request for it says so.
+ * Provides a coordinator's responses on the unauthenticated routes, always in the success envelope.
+ *
+ * <p>The coordinator is ready once it has probed every group, even if some are down. Otherwise a load balancer would cut clients off from all groups when one fails. {@code /cluster_info} shows an unavailable group, and so does the error of each request that needs it.
  */
 final class CoordinatorFace implements ServiceFace {
 
@@ -35,7 +35,7 @@ final class CoordinatorFace implements ServiceFace {
         return authority.image().groups().keySet().stream()
                 .filter(group -> health.group(group).isEmpty())
                 .findFirst()
-                .map(group -> new Readiness(false, wrapped(Map.of("status", "not_ready", "reason", "shard group " + group + " was not probed yet"))))
+                .map(group -> new Readiness(false, wrapped(Map.of("status", "not_ready", "reason", "shard group " + group + " has not been probed yet"))))
                 .orElseGet(() -> new Readiness(true, wrapped(Map.of("status", "ready"))));
     }
 

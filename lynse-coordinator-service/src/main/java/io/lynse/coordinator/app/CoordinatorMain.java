@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Starts a coordinator: {@code --cluster-config cluster.json --port 7637} and the other flags of {@code lynse serve --role coordinator}. */
-@Command(name = "lynse serve", description = "Runs a coordinator: the same API as a node, over all shard groups.", sortOptions = false)
+@Command(name = "lynse serve", description = "Runs a coordinator, which serves the API of a single node across all shard groups.", sortOptions = false)
 public final class CoordinatorMain implements Callable<Integer> {
 
     @Mixin
@@ -36,7 +36,7 @@ public final class CoordinatorMain implements Callable<Integer> {
 
     public static void main(String[] args) {
         int code = run(List.of(args), System.getenv());
-        // On success the server's own threads keep the process up.
+        // On success, the server's threads keep the process running.
         if (code != 0) System.exit(code);
     }
 
@@ -68,7 +68,7 @@ public final class CoordinatorMain implements Callable<Integer> {
         }
     }
 
-    /** Whether an option was set by flag, environment or {@code --config} file. */
+    /** Returns whether an option was set by a flag, the environment or the {@code --config} file. */
     private boolean givenElsewhere(String flag) {
         var line = spec.commandLine();
         if (line.getParseResult().hasMatchedOption(flag)) return true;

@@ -52,10 +52,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * The object graph of a coordinator.
+ * Builds the object graph of a coordinator.
  *
- * <p>A test starts one inside its own JVM by {@code CoordinatorNode.start(application, settings)} with a {@code SpringApplication}
- * of this class and the property {@code server.port=0}; the port it got is {@code local.server.port} in its environment.
+ * <p>To start a coordinator in a test's JVM, call {@link #start} with a {@code SpringApplication} of this class and {@code server.port=0}. The assigned port is the property {@code local.server.port}.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -63,18 +62,22 @@ import org.springframework.context.annotation.Import;
 @Import({HttpApi.class, Coordination.class})
 public class CoordinatorNode {
 
-    /** A node that restarts is back within this time; so is a group whose primary another member follows. */
+    /** The expected upper bound for a node restart or a failover. */
     private static final Duration RESTART = Duration.ofSeconds(15);
 
     private static final Duration OWNERS_INTERVAL = Duration.ofSeconds(2);
 
-    /** Runs the coordinator. @throws RuntimeException if it cannot start; see {@link StartupFailure#explain} */
+    /**
+     * Starts the coordinator.
+     *
+     * @throws RuntimeException if startup fails; see {@link StartupFailure#explain}
+     */
     public static ConfigurableApplicationContext start(SpringApplication application, CoordinatorSettings settings) {
         application.addInitializers(context -> context.getBeanFactory().registerSingleton("coordinatorSettings", settings));
         return application.run();
     }
 
-    /** Closed by the authority, which writes it until its end. */
+    /** The metadata authority closes this file, because it writes to the file until it shuts down. */
     @Bean(destroyMethod = "")
     StateFile cache(CoordinatorSettings settings) {
         return StateFile.open(settings.statePath());

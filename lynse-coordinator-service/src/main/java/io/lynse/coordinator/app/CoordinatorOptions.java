@@ -21,58 +21,58 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The flags of {@code lynse serve --role coordinator} (wire contract 8.2). Precedence: command line, environment, {@code --config}
- * file, {@code cluster.json}, default. One exception, as in the original: owners of the metadata in {@code cluster.json} come
- * before the environment's.
+ * The flags of {@code lynse serve --role coordinator}.
+ *
+ * <p>Precedence, highest first: command line, environment, {@code --config} file, {@code cluster.json}, default. As in LynseDB, there is one exception: metadata owners in {@code cluster.json} override those in the environment.
  */
 public final class CoordinatorOptions {
 
     static final String OWNERS_VARIABLE = "LYNSE_CLUSTER_METADATA_OWNERS";
 
-    @Option(names = "--cluster-config", paramLabel = "FILE", description = "cluster.json: the shard groups; without it an existing cluster is followed by its --metadata-owners")
+    @Option(names = "--cluster-config", paramLabel = "FILE", description = "the cluster.json file that lists the shard groups; to join an existing cluster, --metadata-owners is enough")
     @Env("LYNSE_CLUSTER_CONFIG")
     private @Nullable Path clusterConfig;
 
-    @Option(names = "--cluster-state", paramLabel = "FILE", description = "this coordinator's own cache of the cluster's metadata; default cluster_state.cache.json")
+    @Option(names = "--cluster-state", paramLabel = "FILE", description = "this coordinator's local cache of the cluster metadata; default cluster_state.cache.json")
     @Env("LYNSE_CLUSTER_STATE")
     private @Nullable Path clusterState;
 
-    @Option(names = "--shard-api-key", paramLabel = "KEY", description = "key sent to shard nodes; none by default")
+    @Option(names = "--shard-api-key", paramLabel = "KEY", description = "API key sent to shard nodes; none by default")
     @Env("LYNSE_SHARD_API_KEY")
     private @Nullable String shardApiKey;
 
-    @Option(names = "--accepted-shard-api-keys", paramLabel = "KEY", split = ",", description = "those that other coordinators may have instead, while keys are changed")
+    @Option(names = "--accepted-shard-api-keys", paramLabel = "KEY", split = ",", description = "additional shard API keys to accept from other coordinators during key rotation")
     @Env("LYNSE_ACCEPTED_SHARD_API_KEYS")
     private List<String> acceptedShardApiKeys = List.of();
 
-    @Option(names = "--coordinator-uri", paramLabel = "URI", description = "address others reach this coordinator at; default its --host and --port")
+    @Option(names = "--coordinator-uri", paramLabel = "URI", description = "the address that other coordinators use to reach this one; default: derived from --host and --port")
     @Env("LYNSE_COORDINATOR_URI")
     private @Nullable String coordinatorUri;
 
-    @Option(names = "--coordinator-id", paramLabel = "ID", description = "stable name of this coordinator; default its URI")
+    @Option(names = "--coordinator-id", paramLabel = "ID", description = "stable, unique name of this coordinator; default: its URI")
     @Env("LYNSE_COORDINATOR_ID")
     private @Nullable String coordinatorId;
 
-    @Option(names = "--coordinator-lease-secs", paramLabel = "SECS", description = "how long a coordinator leads without renewal; default 5")
+    @Option(names = "--coordinator-lease-secs", paramLabel = "SECS", description = "duration of the leader lease; default 5")
     @Env("LYNSE_COORDINATOR_LEASE_SECS")
     private @Nullable Double leaseSecs;
 
-    @Option(names = "--metadata-owners", paramLabel = "URI", split = ",", description = "shard nodes that keep the metadata: one, or three and more; default those of cluster.json, else of " + OWNERS_VARIABLE + ", else inferred")
+    @Option(names = "--metadata-owners", paramLabel = "URI", split = ",", description = "shard nodes that store the cluster metadata (one, or at least three); default: from cluster.json, then " + OWNERS_VARIABLE + ", otherwise inferred")
     private List<String> metadataOwners = List.of();
 
-    @Option(names = "--metadata-wait-secs", paramLabel = "SECS", description = "how long a start waits for the nodes that keep the metadata; default 120")
+    @Option(names = "--metadata-wait-secs", paramLabel = "SECS", description = "how long to wait for the metadata owners at startup; default 120")
     @Env("LYNSE_METADATA_WAIT_SECS")
     private @Nullable Double metadataWaitSecs;
 
-    @Option(names = "--health-interval-secs", paramLabel = "SECS", defaultValue = "1.0", description = "time between two probes of a node; default ${DEFAULT-VALUE}")
+    @Option(names = "--health-interval-secs", paramLabel = "SECS", defaultValue = "1.0", description = "interval between health probes of a node; default ${DEFAULT-VALUE}")
     @Env("LYNSE_HEALTH_INTERVAL_SECS")
     private double healthIntervalSecs = 1;
 
-    @Option(names = "--health-failures", paramLabel = "N", defaultValue = "3", description = "failed probes in a row that make a node unhealthy; default ${DEFAULT-VALUE}")
+    @Option(names = "--health-failures", paramLabel = "N", defaultValue = "3", description = "consecutive failed probes after which a node is unhealthy; default ${DEFAULT-VALUE}")
     @Env("LYNSE_HEALTH_FAILURES")
     private int healthFailures = 3;
 
-    @Option(names = "--health-fast-failover", paramLabel = "BOOL", arity = "1", defaultValue = "true", description = "look at once at a node that refuses connections, or of which requests complain; default ${DEFAULT-VALUE}")
+    @Option(names = "--health-fast-failover", paramLabel = "BOOL", arity = "1", defaultValue = "true", description = "probe a node immediately when connections or requests to it fail; default ${DEFAULT-VALUE}")
     @Env("LYNSE_HEALTH_FAST_FAILOVER")
     private boolean healthFastFailover = true;
 
@@ -83,20 +83,25 @@ public final class CoordinatorOptions {
     private boolean requireWitness = true;
 
     /**
-     * What the file says; {@link ClusterConfig#NONE} where there is none and owners of the metadata are named.
-     * @throws SettingsException naming the flags
-     * @throws ConfigException   if the file is wrong
+     * Reads the cluster configuration. Returns {@link ClusterConfig#NONE} if only metadata owners were given.
+     *
+     * @throws SettingsException if neither a file nor metadata owners were given
+     * @throws ConfigException if the file is invalid
      */
     ClusterConfig cluster(Map<String, String> environment) {
         if (clusterConfig != null) return ClusterConfigFile.read(clusterConfig);
         if (metadataOwners.isEmpty() && environment.getOrDefault(OWNERS_VARIABLE, "").isBlank()) {
             throw new SettingsException("a coordinator needs --cluster-config FILE (or LYNSE_CLUSTER_CONFIG): the JSON file that lists the shard groups;"
-                    + " or, for a cluster that exists, --metadata-owners with the nodes that keep its metadata");
+                    + " to join an existing cluster, --metadata-owners is enough");
         }
         return ClusterConfig.NONE;
     }
 
-    /** @throws SettingsException naming what cannot be */
+    /**
+     * Merges the flags, the environment and the cluster configuration.
+     *
+     * @throws SettingsException if a value is invalid
+     */
     CoordinatorSettings settings(ClusterConfig cluster, ServeOptions serve, Map<String, String> environment) {
         if (!(healthIntervalSecs > 0)) throw new SettingsException("--health-interval-secs must be above 0: " + healthIntervalSecs);
         if (healthFailures < 1) throw new SettingsException("--health-failures must be at least 1: " + healthFailures);
@@ -104,14 +109,14 @@ public final class CoordinatorOptions {
         if (metadataWaitSecs != null && !(metadataWaitSecs > 0)) throw new SettingsException("--metadata-wait-secs must be above 0: " + metadataWaitSecs);
         boolean certified = serve.tls().certified();
         String uri = first(coordinatorUri, cluster.coordinatorUri(), (certified ? "https://" : "http://") + reachable(serve.host()) + ":" + serve.port());
-        if (!uri.matches("https?://[^/]+(/.*)?")) throw new SettingsException("--coordinator-uri must be like http://host:7637: " + uri);
-        // Without a certificate it may begin so, too: a proxy may stand before this coordinator.
+        if (!uri.matches("https?://[^/]+(/.*)?")) throw new SettingsException("--coordinator-uri must have the form http://host:7637, got " + uri);
+        // Without a certificate, https:// is still allowed, because a proxy may terminate TLS.
         if (certified && !uri.startsWith("https://")) {
-            throw new SettingsException("--coordinator-uri must begin with https:// where --tls-certificate is given: " + uri);
+            throw new SettingsException("--coordinator-uri must begin with https:// when --tls-certificate is set: " + uri);
         }
         List<NodeAddress> keepers = owners(cluster, environment);
         if (certified && !keepers.stream().allMatch(NodeAddress::secure)) {
-            throw new SettingsException("--tls-certificate is given, and the shard nodes have http:// addresses: all of a cluster speak TLS, or none");
+            throw new SettingsException("--tls-certificate is set, but the shard nodes have http:// addresses: use TLS on all nodes of a cluster, or on none");
         }
         try {
             return new CoordinatorSettings(
@@ -130,7 +135,7 @@ public final class CoordinatorOptions {
 
     private ApiKeys shardKeys(ClusterConfig cluster) {
         String own = shardApiKey != null ? shardApiKey : cluster.shardApiKey();
-        if (own == null && !acceptedShardApiKeys.isEmpty()) throw new SettingsException("--accepted-shard-api-keys needs --shard-api-key: without it every coordinator is believed");
+        if (own == null && !acceptedShardApiKeys.isEmpty()) throw new SettingsException("--accepted-shard-api-keys needs --shard-api-key: without it, coordinators are not authenticated");
         return new ApiKeys(own, acceptedShardApiKeys);
     }
 
@@ -151,8 +156,9 @@ public final class CoordinatorOptions {
     }
 
     /**
-     * Spring properties of these options, and of what stands only in {@code cluster.json}.
-     * @param limitGiven whether a limit's flag was given in any way that comes before {@code cluster.json}
+     * Returns the Spring properties for these options and for the HTTP settings in {@code cluster.json}.
+     *
+     * @param limitGiven tests whether a limit flag was set by a source that overrides {@code cluster.json}
      */
     Map<String, Object> springProperties(ClusterConfig cluster, ServeOptions serve, Predicate<String> limitGiven) {
         var properties = new LinkedHashMap<String, Object>();

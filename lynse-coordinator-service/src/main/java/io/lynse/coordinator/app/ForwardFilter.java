@@ -31,18 +31,18 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.springframework.web.util.ContentCachingResponseWrapper;
 
-/** On a coordinator that does not lead, sends control requests on to the one that does (wire contract 11.3). Behind the filters of key and body. */
+/** Forwards control requests from a standby coordinator to the leader. Runs after the API key and body filters. */
 final class ForwardFilter implements Filter {
 
-    /** How long a request waits for somebody to lead: a lease that was given back is taken within that, one that must run out is not. */
+    /** How long a request waits for a leader. This covers the takeover of a released lease, but not the expiry of a lease. */
     private static final Duration LEADER_WAIT = Duration.ofMillis(2500);
 
-    /** How long an answer waits for the image here to show what was done elsewhere. It takes as long as a change takes to every coordinator. */
+    /** How long a forwarded response waits for the local image to reflect the change. The usual wait is the time for a metadata change to reach a coordinator. */
     private static final Duration IMAGE_WAIT = Duration.ofSeconds(2);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** A control request is a name or two and a few settings. */
+    /** Control requests are small: a few names and settings. */
     private static final int BODY_MAX = 16 << 20;
 
     private static final List<String> SENT_ON = List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key");
@@ -55,8 +55,10 @@ final class ForwardFilter implements Filter {
     private final SSLContext trust;
 
     /**
-     * @param self  this coordinator's address
-     * @param trust whose certificates are believed
+     * Creates the filter.
+     *
+     * @param self this coordinator's address
+     * @param trust verifies the leader's TLS certificate
      */
     ForwardFilter(LeaseKeeper lease, MetadataAuthority authority, String self, Duration requestMax, SSLContext trust) {
         this.lease = lease;
@@ -90,7 +92,7 @@ final class ForwardFilter implements Filter {
         if (here) answer(new BufferedRequest(in, body), out, chain);
     }
 
-    /** Another coordinator is told along with its answer which image shows what was done. */
+    /** Handles a request on this coordinator. The response to a forwarded request carries the metadata version that includes its changes. */
     private void answer(HttpServletRequest in, HttpServletResponse out, FilterChain chain) throws IOException, ServletException {
         if (in.getHeader(ForwardPolicy.PROXIED) == null) {
             chain.doFilter(in, out);
@@ -116,7 +118,11 @@ final class ForwardFilter implements Filter {
         return body.toByteArray();
     }
 
-    /** Answers the request by the leading coordinator's answer. @return whether it did: false, if this coordinator leads by now, or nobody does */
+    /**
+     * Forwards the request to the leader and relays the response.
+     *
+     * @return false if the request was not forwarded, because this coordinator has become the leader or there is no leader
+     */
     private boolean isAnsweredElsewhere(HttpServletRequest in, HttpServletResponse out, byte[] body) throws IOException {
         Deadline deadline = Deadline.after(requestMax);
         Deadline wait = deadline.atMost(LEADER_WAIT);
@@ -136,16 +142,16 @@ final class ForwardFilter implements Filter {
                         awaitImage(answer.get().headers().firstValueAsLong(ForwardPolicy.META_EPOCH).orElse(0), deadline.atMost(IMAGE_WAIT));
                         bringBack(answer.get(), out);
                         return true;
-                    } // Another one will lead, when this one's lease has run out here too.
+                    } // Otherwise retry: a new leader takes over when the old lease expires.
                 }
                 case Decision.NoLeader() -> {}
             }
-            // Here it is refused, or the caller's own mistake is named: that needs no leader.
+            // Without a leader, handle the request locally. That rejects it, or reports an invalid argument.
             if (wait.passed() || !paused()) return false;
         }
     }
 
-    /** Else the next request here could find what was dropped, or miss what was created. */
+    /** Waits for the local image to reach a version. Otherwise the client's next request could see a dropped collection or miss a new one. */
     private void awaitImage(long metaEpoch, Deadline deadline) {
         ClusterImage seen = authority.image();
         while (seen.metaEpoch() < metaEpoch && !deadline.passed() && !Thread.currentThread().isInterrupted()) seen = authority.newerThan(seen, deadline);

@@ -5,11 +5,11 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Pace of failure detection.
+ * Failure detection settings.
  *
- * @param interval     time from one probe of a node to the next; also how long one probe may take
- * @param failures     probes in a row that must fail before a node counts as unhealthy
- * @param fastFailover whether a node that refuses connections, or of which requests complain, is looked at sooner than after an interval
+ * @param interval the time between probes of a node, and the timeout of one probe
+ * @param failures the number of consecutive failed probes after which a node is unhealthy
+ * @param fastFailover whether a failed connection or request triggers a probe before the interval ends
  * @param requireWitness whether a restarted member is promoted only after another in-sync member has reported
  */
 @ConfigurationProperties("lynse.health")

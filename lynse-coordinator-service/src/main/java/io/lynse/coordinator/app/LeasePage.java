@@ -6,10 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The part of {@code /coordinator_status} about who leads (wire contract 8.4). Beyond the contract's keys: {@code leads}, {@code other_coordinators}
- * (addresses heard within a lease), and {@code warning} where another process has this one's id.
- */
+/** Builds the lease part of {@code /coordinator_status}. In addition to LynseDB's keys, it has {@code leads}, {@code other_coordinators} (those seen within one lease duration), and {@code warning} if another process uses this coordinator's id. */
 final class LeasePage {
 
     private LeasePage() {}
@@ -23,7 +20,7 @@ final class LeasePage {
         out.put("other_coordinators", status.others().stream().map(other -> Map.of("id", other.process().coordinator(), "uri", other.uri())).toList());
         if (status.elder() != null) {
             out.put("warning", "another process with coordinator id " + status.elder().process().coordinator() + " is running at " + status.elder().uri()
-                    + ": this one serves, but never leads while that one lives; give each its own --coordinator-id");
+                    + ": this process serves requests but cannot become the leader while the other one runs; give each a unique --coordinator-id");
         }
         return out;
     }

@@ -3,7 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.lease.LeaseKeeper;
 import org.springframework.context.SmartLifecycle;
 
-/** Gives the lease back before anything else is stopped: another coordinator leads while requests in here come to their end. */
+/** Releases the lease as the first step of shutdown, so that another coordinator becomes the leader while this one drains its requests. */
 final class LeaseReturn implements SmartLifecycle {
 
     private final LeaseKeeper lease;
@@ -29,7 +29,7 @@ final class LeaseReturn implements SmartLifecycle {
         return running;
     }
 
-    /** The highest is stopped first; the web server's graceful end is below that. */
+    /** Spring stops the highest phase first. The web server's graceful shutdown has a lower phase. */
     @Override
     public int getPhase() {
         return Integer.MAX_VALUE;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** What an operator asks of one shard group: {@code POST /cluster/<verb>}. Each answers with the group as it is then. */
+/** Operator commands for one shard group: {@code POST /cluster/<command>}. Each response describes the group after the change. */
 @Controller
 final class MemberController {
 
@@ -36,7 +36,7 @@ final class MemberController {
         this.promoter = promoter;
     }
 
-    /** {@code group}; {@code to}: who leads then. Without it the active replica with the longest log. Answered when that one leads. */
+    /** Makes {@code to} the primary of {@code group}. The default is the in-sync replica with the longest log. Responds when the new primary is serving. */
     @PostMapping("/cluster/switchover")
     Envelope switchover(JsonObject body, Deadline deadline) {
         ShardGroupId group = group(body, "to");
@@ -45,31 +45,31 @@ final class MemberController {
         return audited("switchover", asked(group, "to", to == null ? "" : to), () -> switchovers.run(group, to, deadline));
     }
 
-    /** {@code group}, {@code uri}: a node that was never written to. Answered when it is declared, stale; it becomes active by itself. */
+    /** Adds the empty node {@code uri} to {@code group} as a stale replica. It joins the in-sync set automatically, after the response. */
     @PostMapping("/cluster/add-replica")
     Envelope addReplica(JsonObject body, Deadline deadline) {
         return onReplica("add_replica", body, deadline, members::add);
     }
 
-    /** {@code group}, {@code uri}. */
+    /** Removes the replica {@code uri} from {@code group}. */
     @PostMapping("/cluster/remove-replica")
     Envelope removeReplica(JsonObject body, Deadline deadline) {
         return onReplica("remove_replica", body, deadline, members::remove);
     }
 
-    /** {@code group}, {@code uri}. It becomes active again as soon as its primary finds it level. */
+    /** Removes the replica {@code uri} from the in-sync set of {@code group}. It rejoins as soon as it has caught up. */
     @PostMapping("/cluster/mark-stale")
     Envelope markStale(JsonObject body, Deadline deadline) {
         return onReplica("mark_stale", body, deadline, members::markStale);
     }
 
-    /** {@code group}, {@code uri}. Answered when the replica has given its copy up; it is filled, and becomes active, by itself. */
+    /** Rebuilds the replica {@code uri} of {@code group}. Responds when the replica is marked for rebuild. It then rebuilds and rejoins the in-sync set automatically. */
     @PostMapping("/cluster/rebuild")
     Envelope rebuild(JsonObject body, Deadline deadline) {
         return onReplica("rebuild", body, deadline, members::rebuild);
     }
 
-    /** {@code group}, {@code from}, {@code to}: a member's old address, where it answers no more, and its new one, where it does. */
+    /** Changes the address of a member of {@code group}. The member must respond at {@code to} and no longer at {@code from}. */
     @PostMapping("/cluster/move")
     Envelope move(JsonObject body, Deadline deadline) {
         ShardGroupId group = group(body, "from", "to");
@@ -78,7 +78,7 @@ final class MemberController {
         return audited("move", asked(group, "from", from, "to", to), () -> moved.move(group, from, to, deadline));
     }
 
-    /** {@code group}, {@code to}, {@code accept_data_loss}: true. Answered when all members know of it, or with those that do not. */
+    /** Forces the promotion of {@code to} in {@code group}; requires {@code accept_data_loss}. The response lists the members that have not confirmed the new epoch. */
     @PostMapping("/cluster/force-promote")
     Envelope forcePromote(JsonObject body, Deadline deadline) {
         ShardGroupId group = group(body, "to", "accept_data_loss");
@@ -103,7 +103,11 @@ final class MemberController {
         return audited(action, asked(group, "uri", node), () -> change.run(group, node, deadline));
     }
 
-    /** @param more fields that the body may have */
+    /**
+     * Reads the {@code group} field and rejects unknown fields.
+     *
+     * @param more the other fields that the body may have
+     */
     private static ShardGroupId group(JsonObject body, String... more) {
         body.allowOnly(Stream.concat(Stream.of("group"), Stream.of(more)).toArray(String[]::new));
         return Operation.group("group", body.text("group"));

@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code metadata} of {@code /coordinator_status} (wire contract 8.4). Beyond the contract's keys: per owner {@code node_id},
- * {@code role}; {@code decides}, {@code leader}, {@code connected_owner}, {@code degraded_reasons}, {@code warnings},
- * {@code configured_owners}, {@code cache_path}. In mode {@code single}, where {@code owners} is a list of addresses, {@code owner_states} tells the same of it.
+ * Builds the {@code metadata} object of {@code /coordinator_status}.
+ *
+ * <p>In addition to LynseDB's keys, it has {@code decides}, {@code leader}, {@code connected_owner}, {@code degraded_reasons}, {@code warnings}, {@code configured_owners} and {@code cache_path}, and each owner has {@code node_id} and {@code role}. In {@code single} mode, {@code owners} is a list of addresses and {@code owner_states} has the details.
  */
 final class MetadataPage {
 
@@ -30,7 +30,7 @@ final class MetadataPage {
         page.put("owners", health.replicated() ? states : uris(health.addresses()));
         if (!health.replicated()) {
             page.put("owner_states", states);
-            page.put("rpc_client", "grpc"); // the contract has it in this mode alone
+            page.put("rpc_client", "grpc"); // LynseDB has this key only in single mode
         }
         page.put("owner_count", health.owners().size());
         page.put("healthy_owners", health.healthy());
@@ -59,7 +59,7 @@ final class MetadataPage {
         return out;
     }
 
-    /** What is wrong, for {@code degraded_reasons} here and of {@code /cluster_info}. */
+    /** Returns the metadata problems for {@code degraded_reasons}, here and in {@code /cluster_info}. */
     static List<Problem> troubles(OwnersHealth health, OwnersStatus seen) {
         var troubles = new ArrayList<>(health.troubles());
         troubles.addAll(seen.troubles());

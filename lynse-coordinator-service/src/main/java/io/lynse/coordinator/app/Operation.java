@@ -13,10 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/**
- * What all operators' requests share. Each is in the log as audit, whatever the settings: once when it begins and once with what became of
- * it, for one that failed may have changed something.
- */
+/** Audit logging and argument parsing for operator commands. Regardless of the audit settings, each command is logged when it begins and when it ends, because even a failed command may have changed something. */
 final class Operation {
 
     private static final Logger log = LoggerFactory.getLogger(Operation.class);
@@ -42,7 +39,7 @@ final class Operation {
     }
 
     static ShardGroupId group(String field, String text) {
-        if (text.isBlank()) throw new LynseException(LynseError.invalid(field, field + ": a shard group has a name"));
+        if (text.isBlank()) throw new LynseException(LynseError.invalid(field, field + ": the shard group name must not be blank"));
         return new ShardGroupId(text);
     }
 

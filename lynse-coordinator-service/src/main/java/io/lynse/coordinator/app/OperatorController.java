@@ -17,7 +17,7 @@ import java.util.Map;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** What an operator asks of the cluster as a whole: {@code POST /cluster/<verb>}. */
+/** Operator commands for the whole cluster: {@code POST /cluster/<command>}. */
 @Controller
 final class OperatorController {
 
@@ -33,7 +33,7 @@ final class OperatorController {
         this.minimum = minimum;
     }
 
-    /** {@code owners}: addresses of shard nodes, one, or three and more. Answered when they keep the metadata. */
+    /** Sets the metadata owners to {@code owners}: one shard node, or at least three. Responds when the new owners store the metadata. */
     @PostMapping("/cluster/change-owners")
     Envelope changeOwners(JsonObject body, Deadline deadline) {
         body.allowOnly("owners");
@@ -42,7 +42,7 @@ final class OperatorController {
         return Envelope.of().with("owners", now.owners().stream().map(OwnersStatus.Seen::uri).toList());
     }
 
-    /** {@code name}, {@code primary} and {@code replicas} as in cluster.json. Answered when the group is declared: its nodes join with the next probes. */
+    /** Adds a shard group with {@code name}, {@code primary} and {@code replicas} as in cluster.json. Responds when the group is in the metadata. Its nodes join at the next probe. */
     @PostMapping("/cluster/add-group")
     Envelope addGroup(JsonObject body, Deadline deadline) {
         body.allowOnly("name", "primary", "replicas");
@@ -53,10 +53,10 @@ final class OperatorController {
                 "add_group", Map.of("group", name, "primary", primary, "replicas", replicas), () -> groups.add(name, primary, replicas, deadline));
         return Envelope.of().with("name", name.value()).with("primary", added.primary().uri())
                 .with("replicas", added.replicas().stream().map(replica -> replica.member().uri()).toList())
-                .with("note", "collections created from now on use it; those that are there keep their groups, and no rows move");
+                .with("note", "only new collections use this group; existing collections keep their groups, and no rows are moved");
     }
 
-    /** {@code min_active_members} as in cluster.json. Answered when all primaries go by it, or with those that may not yet. */
+    /** Sets {@code min_active_members}. The response lists the primaries that have not confirmed the new value yet. */
     @PostMapping("/cluster/set-min-active-members")
     Envelope setMinActiveMembers(JsonObject body, Deadline deadline) {
         body.allowOnly(MINIMUM);
@@ -69,7 +69,7 @@ final class OperatorController {
 
     private static int minActiveMembers(JsonObject body) {
         body.require(MINIMUM);
-        boolean isNegative = body.raw(MINIMUM) instanceof Long number && number < 0; // which would be refused without the field's name
+        boolean isNegative = body.raw(MINIMUM) instanceof Long number && number < 0; // natural() would reject it without naming the field
         int members = isNegative ? 0 : body.natural(MINIMUM, 0);
         if (members < 1) throw new LynseException(LynseError.invalid(MINIMUM, MINIMUM + " must be at least 1: " + body.raw(MINIMUM)));
         return members;

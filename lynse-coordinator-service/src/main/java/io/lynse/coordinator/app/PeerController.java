@@ -12,11 +12,11 @@ import java.io.IOException;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Where a coordinator hears the others. Answers 204; what came is looked at later. */
+/** Receives messages from other coordinators. Responds with 204 and processes each message asynchronously. */
 @RestController
 final class PeerController {
 
-    /** The longest message names the members of one group. */
+    /** The largest message lists the members of one group. */
     private static final int BODY_MAX = 64 * 1024;
 
     private final Heartbeat heartbeat;
@@ -29,7 +29,7 @@ final class PeerController {
 
     @PostMapping(HttpPeers.PATH)
     void hear(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        if (!keys.proves(request.getHeader(CoordinatorKeys.HEADER))) throw new LynseException(new LynseError.Unauthorized("only coordinators of this cluster are heard here"));
+        if (!keys.proves(request.getHeader(CoordinatorKeys.HEADER))) throw new LynseException(new LynseError.Unauthorized("this route accepts only coordinators of this cluster; check --shard-api-key"));
         byte[] body = request.getInputStream().readNBytes(BODY_MAX + 1);
         if (body.length > BODY_MAX) throw new LynseException(new LynseError.PayloadTooLarge(body.length, BODY_MAX));
         heartbeat.hear(PeerJson.message(body));

@@ -5,14 +5,14 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-/** Who answers reads, in numbers. A read of a collection is one part for each of its groups. */
+/** Metrics for read routing. A read of a collection counts once for each of its shard groups. */
 record ReadMetrics(ReadCounts reads) implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        FunctionCounter.builder("lynse.reads", reads, ReadCounts::byPrimary).tag("role", "primary").description("parts of reads that the group's primary answered").register(registry);
-        FunctionCounter.builder("lynse.reads", reads, ReadCounts::byReplica).tag("role", "replica").description("parts of reads that another active member answered").register(registry);
-        FunctionCounter.builder("lynse.reads.unconfirmed", reads, ReadCounts::unconfirmedAnswers).description("parts of reads that nobody confirmed, and told so").register(registry);
-        FunctionCounter.builder("lynse.reads.retried", reads, ReadCounts::retries).description("attempts at parts of reads after the first").register(registry);
+        FunctionCounter.builder("lynse.reads", reads, ReadCounts::byPrimary).tag("role", "primary").description("shard group reads served by the primary").register(registry);
+        FunctionCounter.builder("lynse.reads", reads, ReadCounts::byReplica).tag("role", "replica").description("shard group reads served by an in-sync replica").register(registry);
+        FunctionCounter.builder("lynse.reads.unconfirmed", reads, ReadCounts::unconfirmedAnswers).description("shard group reads that could not be confirmed and were marked as unconfirmed").register(registry);
+        FunctionCounter.builder("lynse.reads.retried", reads, ReadCounts::retries).description("retries of shard group reads").register(registry);
     }
 }

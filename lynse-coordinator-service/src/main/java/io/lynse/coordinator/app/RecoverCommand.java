@@ -21,20 +21,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bin/lynse metadata recover --from-cache --confirm-cluster ID --cluster-config cluster.json --cluster-state FILE}: the last resort when
- * every disk with the metadata is lost. It takes the flags of the coordinator whose cache it uses, and that coordinator must be stopped.
+ * Implements {@code bin/lynse metadata recover --from-cache --confirm-cluster ID --cluster-config cluster.json --cluster-state FILE}, the last resort when all metadata owners have lost their data.
+ *
+ * <p>The command takes the flags of the coordinator whose cache it uses. That coordinator must be stopped.
  */
-@Command(name = "lynse metadata recover", description = "Forms the cluster's metadata anew from a coordinator's cache, after every disk that had it was lost.",
+@Command(name = "lynse metadata recover", description = "Recreates the cluster metadata from a coordinator's cache, after all metadata owners have lost their data.",
         sortOptions = false)
 final class RecoverCommand implements Callable<Integer> {
 
     private static final Duration AGREE_MAX = Duration.ofSeconds(60);
 
-    @Option(names = "--from-cache", required = true, description = "from the file of --cluster-state; changes that it lacks are lost")
-    @SuppressWarnings("UnusedVariable") // that it is given is all it says
+    @Option(names = "--from-cache", required = true, description = "recover from the --cluster-state file; metadata changes that it lacks are lost")
+    @SuppressWarnings("UnusedVariable") // a required flag; its value is not used
     private boolean fromCache;
 
-    @Option(names = "--confirm-cluster", paramLabel = "ID", description = "id of the cluster that is formed anew; without it nothing is done and the id is told")
+    @Option(names = "--confirm-cluster", paramLabel = "ID", description = "id of the cluster to recover; without it, the command only prints the id")
     private @Nullable String confirmed;
 
     @Mixin
@@ -66,17 +67,17 @@ final class RecoverCommand implements Callable<Integer> {
             ClusterImage cached = switch (cache.read()) {
                 case StateFile.Content.Image(ClusterImage image) -> image;
                 case StateFile.Content.Nothing _ -> throw new ConfigException("there is no cache at " + cache.path());
-                case StateFile.Content.Damaged(String what) -> throw new ConfigException("the cache at " + cache.path() + " is damaged (" + what
-                        + "): use that of another coordinator, or restore it from a backup");
+                case StateFile.Content.Damaged(String what) -> throw new ConfigException("the cache at " + cache.path() + " is corrupt (" + what
+                        + "): use the cache of another coordinator, or restore it from a backup");
             };
             if (!cached.clusterId().equals(confirmed)) {
-                throw new SettingsException("cache " + cache.path() + " is of cluster " + cached.clusterId() + ", at version " + cached.metaEpoch()
-                        + ". To form its metadata anew on " + settings.owners() + " add --confirm-cluster " + cached.clusterId());
+                throw new SettingsException("cache " + cache.path() + " belongs to cluster " + cached.clusterId() + ", at version " + cached.metaEpoch()
+                        + ". To recreate the metadata on " + settings.owners() + ", add --confirm-cluster " + cached.clusterId());
             }
             UUID id = UUID.randomUUID();
             byte[] proposer = ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
             new MetadataRecovery(cluster, settings.owners(), proposer, node -> shards.at(node.uri())).recover(cached, Deadline.after(AGREE_MAX));
-            System.out.println("The metadata of cluster " + cached.clusterId() + " is formed anew on " + settings.owners() + ". Start the coordinators.");
+            System.out.println("The metadata of cluster " + cached.clusterId() + " was recreated on " + settings.owners() + ". Start the coordinators.");
         }
     }
 }

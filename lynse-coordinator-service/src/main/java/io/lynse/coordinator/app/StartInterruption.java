@@ -2,15 +2,12 @@ package io.lynse.coordinator.app;
 
 import java.util.function.Supplier;
 
-/**
- * Lets SIGTERM end a start that waits. Spring's own shutdown hook waits for the start to be over, and a start that waits for other nodes
- * takes its time.
- */
+/** Lets SIGTERM interrupt a blocked startup. Spring's shutdown hook waits for startup to finish, which can take a long time if the coordinator is waiting for other nodes. */
 final class StartInterruption {
 
     private StartInterruption() {}
 
-    /** Runs a part of the start, interrupted when the process is told to end. */
+    /** Runs a startup step, and interrupts it if the JVM begins to shut down. */
     static <T> T onShutdown(Supplier<T> waiting) {
         Thread starting = Thread.currentThread();
         var hook = new Thread(starting::interrupt, "interrupt-start");
@@ -26,7 +23,7 @@ final class StartInterruption {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException ending) {
-            // It has run, or is about to: nothing is left to remove it from.
+            // The JVM is already shutting down, so the hook cannot be removed.
         }
     }
 }

@@ -3,7 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.config.ConfigException;
 import org.springframework.boot.web.server.PortInUseException;
 
-/** Why a coordinator cannot start, in one line that names the port, the file or the flag, and what to do. */
+/** Turns a startup failure into one line that names the port, file or flag, and says what to do. */
 final class StartupFailure {
 
     private StartupFailure() {}
@@ -13,7 +13,7 @@ final class StartupFailure {
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConfigException wrong) return wrong.getMessage();
             if (cause instanceof PortInUseException taken) {
-                return "port " + taken.getPort() + " (HTTP) is in use; stop what listens there, or choose another with --port";
+                return "port " + taken.getPort() + " (HTTP) is in use; stop the process that uses it, or choose another port with --port";
             }
             deepest = cause;
         }

@@ -1,4 +1,4 @@
-/** Main, wiring, settings, and the two pages only a coordinator has. */
+/** The coordinator's entry point, wiring, settings and coordinator-only HTTP routes. */
 @NullMarked
 package io.lynse.coordinator.app;
 

@@ -12,12 +12,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Looks names up. A name that the local image lacks is confirmed before anybody is told that it does not exist. */
+/** Resolves database and collection names. If the local image lacks a name, the metadata owners are consulted before the name is reported as missing. */
 public final class Catalog {
 
-    /** A request that needs absent metadata ends within this time. */
+    /** The longest wait for the metadata owners to confirm an image. */
     private static final Duration CONFIRM_MAX = Duration.ofSeconds(15);
-    /** A caller's mistake is told soon, also while nobody can confirm that it is one. */
+    /** The timeout of, and the minimum interval between, metadata checks after a dimension mismatch. It is short, so that the client gets its error promptly even without a quorum. */
     private static final Duration DOUBT_MAX = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
@@ -27,15 +27,21 @@ public final class Catalog {
         this.authority = authority;
     }
 
-    /** @throws LynseException NotFound if the database or the collection does not exist */
+    /**
+     * Returns the collection with this name.
+     *
+     * @throws LynseException NotFound if the database or the collection does not exist
+     */
     public CollectionImage require(CollectionName name) {
         return find(name).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", name.collection())));
     }
 
     /**
-     * Runs a request on the collection that has this name. A collection that was dropped meanwhile, or before the local image tells, took along
-     * whatever the request did there: it begins anew on the one that has the name now, and nothing is done twice.
-     * @throws LynseException NotFound if none has it any more; or what the request throws
+     * Runs a request on the collection with this name.
+     *
+     * <p>If the request fails because the collection was dropped, it is retried on the collection that has the name now. Nothing is applied twice, because the effects of the first attempt were dropped with the old collection.
+     *
+     * @throws LynseException NotFound if no collection has the name any more, or any failure of the request
      */
     public <T> T on(CollectionName name, Function<CollectionImage, T> request) {
         while (true) {
@@ -48,7 +54,7 @@ public final class Catalog {
         }
     }
 
-    /** As above, with vectors of that length: before anybody is told that they do not fit, it is confirmed that the collection is still there. */
+    /** Runs a request that carries vectors of the given dimension. On a mismatch, first checks that the collection has not been dropped and recreated. */
     public <T> T on(CollectionName name, int dimension, Function<CollectionImage, T> request) {
         return on(name, collection -> {
             boolean fits = collection.dimension() == 0 || collection.dimension() == dimension;
@@ -62,10 +68,7 @@ public final class Catalog {
         return !inDoubt || confirmed().collection(id).isPresent();
     }
 
-    /**
-     * A vector of the wrong length is the caller's mistake nearly always, and comes again and again: the metadata is asked once a second at most, and while it
-     * is away the local image counts.
-     */
+    /** Checks whether a collection still exists after a dimension mismatch. A mismatch is almost always a client error and tends to repeat, so the metadata owners are consulted at most once per second. If they are unavailable, the local image is trusted. */
     private boolean isDeclaredAsFarAsKnown(CollectionId id) {
         long now = System.nanoTime();
         if (now - doubtedAt < DOUBT_MAX.toNanos()) return true;
@@ -77,7 +80,11 @@ public final class Catalog {
         }
     }
 
-    /** @throws LynseException NotFound if the database does not exist */
+    /**
+     * Returns the collection with this name, if it exists.
+     *
+     * @throws LynseException NotFound if the database does not exist
+     */
     public Optional<CollectionImage> find(CollectionName name) {
         CollectionImage known = authority.image().collection(name);
         if (known != null) return Optional.of(known);

@@ -20,24 +20,35 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group's primary must change to hold exactly what is declared. Only members of this cluster are compared, and a node joins
- * only while it holds nothing of its own: so whatever is there and not declared was dropped, unless its id was never given away.
- * Then this metadata is older than the group (its owners' disks were restored from a backup), knows nothing of acknowledged rows, and must not
- * change anything.
+ * Computes the changes that make a primary's catalog match the cluster metadata.
+ *
+ * <p>A node can join the cluster only while it is empty. A collection that is on the primary but not in the metadata has therefore been dropped, unless the metadata never allocated its id. In that case the metadata is older than the group, for example because the owners were restored from a backup. Nothing may be changed then, because a drop would delete acknowledged rows.
  */
 final class CatalogDiff {
 
     private CatalogDiff() {}
 
     sealed interface Comparison {
-        /** @param repairs in the order in which they are to be done */
+        /**
+         * The comparison succeeded.
+         *
+         * @param repairs the changes to apply, in order; empty if the catalog already matches
+         */
         record Differs(List<CatalogRepair> repairs) implements Comparison {}
 
-        /** @param unknown collections with ids that this metadata has not given away, ascending */
+        /**
+         * The group has collections that are newer than the metadata.
+         *
+         * @param unknown collection ids that the metadata has not allocated, in ascending order
+         */
         record MetadataIsOlder(List<CollectionId> unknown) implements Comparison {}
     }
 
-    /** @param image taken after the listing: what is declared meanwhile may be missing in the listing, never the other way round */
+    /**
+     * Compares a group's catalog with the metadata.
+     *
+     * @param image must be read after the listing, so that a concurrently created collection is never mistaken for a dropped one
+     */
     static Comparison between(ClusterImage image, ShardGroupId group, Holdings there) {
         List<CollectionId> unknown = there.collections().stream()
                 .map(CollectionInfo::id)
@@ -66,7 +77,7 @@ final class CatalogDiff {
         return repairs;
     }
 
-    /** First of all: a dropped name may have come back as another collection. */
+    /** Adds the drops. They must come first, because a new collection may reuse a dropped name. */
     private static void dropped(
             ClusterImage image, List<CollectionImage> declared, Holdings there, Set<CollectionId> stored, List<CatalogRepair> repairs) {
         Set<CollectionId> known = declared.stream().map(CollectionImage::id).collect(Collectors.toSet());
@@ -96,7 +107,7 @@ final class CatalogDiff {
         return mode == null ? null : mode.text();
     }
 
-    /** For logs. */
+    /** Counts the repairs by type, for logging. */
     static Map<String, Integer> counts(List<CatalogRepair> repairs) {
         var counts = new HashMap<String, Integer>();
         repairs.forEach(repair -> counts.merge(repair.getClass().getSimpleName(), 1, Integer::sum));

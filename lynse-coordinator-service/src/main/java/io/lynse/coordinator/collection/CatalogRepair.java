@@ -3,12 +3,16 @@ package io.lynse.coordinator.collection;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 
-/** One thing that a group's primary has to change to hold what is declared. Idempotent: what is so already counts as done. */
+/** One change that makes a primary's catalog match the cluster metadata. Every repair is idempotent. */
 public sealed interface CatalogRepair {
 
     record CreateDatabase(String database) implements CatalogRepair {}
 
-    /** @param below ids that were given away by then: what is created in it later stays */
+    /**
+     * Drops a database.
+     *
+     * @param below the next collection id when the drop was decided; collections with this id or a higher one are kept
+     */
     record DropDatabase(String database, long below) implements CatalogRepair {}
 
     record Create(CollectionImage collection) implements CatalogRepair {}

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, changes and drops. Everything is declared in the metadata first and then done on every group; a group that was away is
- * reconciled when it is back. So a create that fails half-way is no half collection: it is declared, and its groups follow.
+ * Creates, changes and drops databases and collections.
+ *
+ * <p>Each change is committed to the metadata first and then applied to the shard groups. A group that was unavailable is reconciled when it returns. A create that fails partway therefore still completes eventually.
  */
 public final class CollectionService {
 
@@ -36,19 +37,19 @@ public final class CollectionService {
 
     private static final Duration PROPOSAL_MAX = Duration.ofSeconds(15);
 
-    /** A dropped name is free as soon as the metadata says so: nobody waits long for groups that are away. */
+    /** A dropped name is free as soon as the metadata commits the drop, so the request waits only briefly for unavailable groups. */
     private static final Duration DROP_MAX = Duration.ofSeconds(5);
 
     private static final Duration CHECKPOINT_MAX = Duration.ofMinutes(2);
 
-    /** A node that dies while it builds is noticed within this time. */
+    /** Bounds the time to notice that a node died during an index build. */
     private static final Duration INDEX_ATTEMPT_MAX = Duration.ofSeconds(15);
 
-    /** What a node that waited leaves for its answer's way back. */
+    /** The part of an attempt's timeout that is reserved for the node's response. */
     private static final Duration ANSWER_TIME = Duration.ofMillis(500);
 
-    /** Of what drops before it creates. */
-    private static final String IN_PART = "this was done in part, and a repeat drops what is there by then";
+    /** Appended to the error of a drop-and-create request that failed partway. */
+    private static final String IN_PART = "the operation was partly applied; a retry will first drop whatever exists by then";
 
     private final MetadataAuthority authority;
     private final LedCommands commands;
@@ -59,8 +60,10 @@ public final class CollectionService {
     private final Supplier<byte[]> writeIds;
 
     /**
-     * @param older    what says that an image is older than what the groups hold
-     * @param writeIds gives 16 random bytes
+     * Creates the service.
+     *
+     * @param older returns a reason if an image is older than the data in the shard groups
+     * @param writeIds supplies 16 random bytes
      */
     public CollectionService(
             MetadataAuthority authority, LedCommands commands, Catalog catalog, GroupCalls groups, Suspicions suspicions,
@@ -84,10 +87,9 @@ public final class CollectionService {
         }
     }
 
-    /** @return whether it existed */
+    /** Drops a database and returns whether it existed. */
     public boolean dropDatabase(String database, Deadline deadline) {
-        // Taken before it is decided: this may reach a group long after, when the name has come back with other collections. One that was created
-        // in between is dropped by the next reconciliation.
+        // Read the id limit before proposing. The entry may reach a group much later, when the database has been recreated with new collections. The next reconciliation drops any collection that is created between this read and the proposal.
         long below = authority.image().nextCollectionId();
         LedCommands.Decided dropped = propose(new Command.DropDatabase(database), deadline);
         if (dropped.records().isEmpty()) return false;
@@ -95,10 +97,10 @@ public final class CollectionService {
         return true;
     }
 
-    /** Opens or creates. For an existing collection what is stored wins. */
+    /** Opens or creates a collection. An existing collection keeps its stored settings. */
     public CollectionImage open(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         if (!dropIfExists) return open(name, spec, deadline);
-        spec.requirePossible(); // before the old one is gone
+        spec.requirePossible(); // validate before the old collection is dropped
         requireNewestMetadata(deadline);
         boolean dropped = drop(name, deadline);
         try {
@@ -114,10 +116,10 @@ public final class CollectionService {
         requireNewestMetadata(deadline);
         LeaseEpoch lease;
         try {
-            // On a coordinator a collection has an index from its first moment on (wire contract 10.1).
+            // As in LynseDB, a collection that is created through a coordinator has an index from the start.
             lease = propose(new Command.DeclareCollection(name, spec, IndexMode.DEFAULT), deadline).lease();
         } catch (LynseException raced) {
-            // Another client was faster: what it created is opened.
+            // Another client created the collection first, so open that one.
             if (raced.error() instanceof LynseError.AlreadyExists) return opened(catalog.require(name), spec);
             throw raced;
         }
@@ -126,11 +128,15 @@ public final class CollectionService {
         return declared;
     }
 
-    /** @throws LynseException Conflict: the next id may be another collection's */
+    /**
+     * Checks that the metadata is not older than the shard groups.
+     *
+     * @throws LynseException Conflict if it is older, because the next collection id may already be in use
+     */
     private void requireNewestMetadata(Deadline deadline) {
-        if (older.apply(authority.image()).isEmpty()) return; // or else the image here may lag
+        if (older.apply(authority.image()).isEmpty()) return; // the local image may lag, so confirm before rejecting
         older.apply(authority.confirmed(deadline)).ifPresent(why -> {
-            throw new LynseException(new LynseError.Conflict("no collection can be created: " + why));
+            throw new LynseException(new LynseError.Conflict("cannot create a collection: " + why));
         });
     }
 
@@ -140,7 +146,11 @@ public final class CollectionService {
                 + existing.elementType().text() + ", not " + spec.elementType().text()));
     }
 
-    /** @return whether it existed. @throws LynseException NotFound if the database does not exist */
+    /**
+     * Drops a collection and returns whether it existed.
+     *
+     * @throws LynseException NotFound if the database does not exist
+     */
     public boolean drop(CollectionName name, Deadline deadline) {
         var existing = catalog.find(name);
         if (existing.isEmpty()) return false;
@@ -153,7 +163,7 @@ public final class CollectionService {
         try {
             onAll(targets, entry, lease, deadline.atMost(DROP_MAX));
         } catch (LynseException away) {
-            log.atWarn().addKeyValue("entry", entry.name()).addKeyValue("reason", away.error().message()).log("a group is away, it drops when it is back");
+            log.atWarn().addKeyValue("entry", entry.name()).addKeyValue("reason", away.error().message()).log("drop not applied on a shard group; it will be applied when the group is available");
         }
     }
 
@@ -163,9 +173,10 @@ public final class CollectionService {
     }
 
     /**
-     * Records the wanted index everywhere, and waits until every primary has built it.
+     * Sets the index mode on all groups, and waits until every primary has built the index.
+     *
      * @param parameters a JSON object
-     * @throws LynseException OutcomeUnknown: the builds go on; Conflict: a primary cannot build it
+     * @throws LynseException OutcomeUnknown if the deadline passes while the builds continue; Conflict if a build fails
      */
     public void setIndex(CollectionImage collection, @Nullable IndexMode mode, String parameters, Deadline deadline) {
         LeaseEpoch lease = propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
@@ -178,7 +189,7 @@ public final class CollectionService {
         try {
             onGroups.run();
         } catch (LynseException failed) {
-            throw failed.after("the change is recorded, and a group that did not take it follows by itself");
+            throw failed.after("the change is committed to the metadata and will be applied to the remaining shard groups automatically");
         }
     }
 
@@ -189,22 +200,22 @@ public final class CollectionService {
                 return node.awaitIndex(fence, collection.id(), wait, attempt);
             });
             if (progress.failed()) {
-                throw new LynseException(new LynseError.Conflict("shard group " + group + ": no index is built, searches stay exact: " + progress.state()));
+                throw new LynseException(new LynseError.Conflict("shard group " + group + ": the index build failed, so searches remain exact: " + progress.state()));
             }
             if (!progress.building()) return true;
             if (deadline.remainingNanos() <= 2 * ANSWER_TIME.toNanos()) {
                 throw new LynseException(new LynseError.OutcomeUnknown("shard group " + group + ": the index is not built yet (" + progress.state()
-                        + "); the build goes on"));
+                        + "); the build continues in the background"));
             }
         }
     }
 
-    /** @return rows removed, over all groups */
+    /** Compacts the collection on all its groups and returns the total number of rows removed. */
     public long compact(CollectionImage collection, Deadline deadline) {
         return schema.compact(collection.table().groups(), Entry.compact(collection.id(), writeIds.get()), deadline);
     }
 
-    /** Every primary makes what it acknowledged durable in segments too. */
+    /** Makes every primary write a checkpoint, so that acknowledged rows are durable in segments as well as in the log. */
     public void checkpoint(CollectionImage collection, Deadline deadline) {
         groups.all(collection.table().groups(), group -> groups.onPrimary(group, CHECKPOINT_MAX, deadline, (node, fence, attempt) -> {
             node.checkpoint(fence, collection.id(), attempt);

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings a group's primary in line with what is declared: a group that was away when something was created, dropped or changed catches up. */
+/** Makes a primary's catalog match the cluster metadata. This applies the creates, drops and changes that the group missed while it was unavailable. */
 public final class Reconciler implements Consumer<ShardGroupId> {
 
     private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
@@ -39,11 +39,15 @@ public final class Reconciler implements Consumer<ShardGroupId> {
         this.schema = new SchemaCalls(groups, suspicions);
     }
 
-    /** @throws LynseException if the group cannot be brought in line now */
+    /**
+     * Reconciles one group.
+     *
+     * @throws LynseException if the group cannot be reconciled now
+     */
     @Override
     public void accept(ShardGroupId group) {
         Deadline deadline = Deadline.after(WHOLE_MAX);
-        // One lease for the look and for all that follows from it: what was seen under one is not done under the next.
+        // Use one lease epoch throughout, so that a listing from one epoch is never acted on in a later one.
         LeaseEpoch lease = leadership.leads().orElseThrow(() -> new LynseException(leadership.noLeader()));
         var reconciliation = new Reconciliation(group);
         while (true) {
@@ -60,23 +64,27 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                 }
                 case Step.MetadataIsOlder(var unknown) -> throw new LynseException(new LynseError.Conflict(
                         "the cluster's metadata is older than shard group " + group + ", which holds collections " + unknown
-                                + " unknown to it, and nothing is changed there: " + MetadataRecovery.PUT_BACK));
+                                + " that the metadata does not know; the group was left unchanged: " + MetadataRecovery.PUT_BACK));
             }
         }
     }
 
-    /** What the group refuses for good must not keep it from the repairs behind. @throws LynseException the first such refusal, when the others are done */
+    /**
+     * Applies repairs in order. A permanently rejected repair does not block the later ones.
+     *
+     * @throws LynseException the first permanent rejection, after all other repairs have been applied
+     */
     private void repair(ShardGroupId group, List<CatalogRepair> repairs, LeaseEpoch lease, Deadline deadline) {
         LynseException first = null;
         for (CatalogRepair repair : repairs) {
-            // By now another coordinator may have had the group changed on purpose. The group refuses it then, too, once it has heard of that one.
+            // A new leader may have changed the group since. The group also rejects this repair once it has seen the new lease epoch.
             if (!leadership.leads().equals(Optional.of(lease))) throw new LynseException(leadership.noLeader());
             try {
                 schema.repair(group, entry(repair), lease, deadline);
             } catch (LynseException failed) {
-                if (failed.error() instanceof LynseError.NotFound) return; // the group is not as it was listed any more: it is looked at again
+                if (failed.error() instanceof LynseError.NotFound) return; // the listing is outdated; the next round lists again
                 if (!isForGood(failed.error())) throw failed;
-                log.atWarn().addKeyValue("group", group).addKeyValue("repair", repair).addKeyValue("reason", failed.getMessage()).log("repair refused");
+                log.atWarn().addKeyValue("group", group).addKeyValue("repair", repair).addKeyValue("reason", failed.getMessage()).log("catalog repair rejected");
                 if (first == null) first = failed;
             }
         }

@@ -9,30 +9,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that bring one group in line with what is declared: asks for one thing at a time, and is told. The listing comes before
- * the image, and the image is confirmed: whatever the listing shows was declared before, so what the image lacks then was dropped.
- * The other way round, a collection that was just created would look like one that nobody declared. Not safe for use by several threads.
+ * The state machine that reconciles one group's catalog. The caller performs each step and reports its result. Not thread-safe.
+ *
+ * <p>The catalog is listed first, and then the image is confirmed. Every listed collection was therefore created before the image was read, so one that the image lacks has been dropped. In the opposite order, a new collection could be mistaken for a dropped one.
  */
 public final class Reconciliation {
 
     public sealed interface Step {
-        /** {@link #listed} follows. */
+        /** List the primary's catalog, then call {@link #listed}. */
         record ListHoldings() implements Step {}
 
-        /** {@link #confirmed} follows, with an image that was asked for now. */
+        /** Fetch a newly confirmed image, then call {@link #confirmed}. */
         record ConfirmImage() implements Step {}
 
-        /** In this order; {@link #repaired} follows. */
+        /** Apply the repairs in order, then call {@link #repaired}. */
         record Repair(List<CatalogRepair> repairs) implements Step {}
 
-        /** Nothing is different any more, or it goes on changing: then somebody else's doubt brings the next reconciliation. */
+        /** The catalog matches, or the round limit was reached. In the second case, a later failure report triggers another reconciliation. */
         record Done() implements Step {}
 
-        /** @param unknown collections with ids that this metadata has not given away: nothing may be changed there */
+        /**
+         * The metadata is older than the group, so the group must not be changed.
+         *
+         * @param unknown collection ids that the metadata has not allocated
+         */
         record MetadataIsOlder(List<CollectionId> unknown) implements Step {}
     }
 
-    /** What changes meanwhile is compared again, so often. */
+    /** The maximum number of rounds. Each round picks up changes that were made during the previous one. */
     private static final int ROUNDS_MAX = 5;
 
     private final ShardGroupId group;
@@ -55,7 +59,7 @@ public final class Reconciliation {
 
     public void confirmed(ClusterImage image) {
         Holdings listed = there;
-        if (listed == null) throw new IllegalStateException("nothing was listed yet");
+        if (listed == null) throw new IllegalStateException("the catalog has not been listed yet");
         step = switch (CatalogDiff.between(image, group, listed)) {
             case Comparison.Differs(var repairs) -> repairs.isEmpty() ? new Step.Done() : new Step.Repair(repairs);
             case Comparison.MetadataIsOlder(var unknown) -> new Step.MetadataIsOlder(unknown);

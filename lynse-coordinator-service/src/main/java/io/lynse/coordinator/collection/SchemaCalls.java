@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Has groups apply log entries that change what they hold, other than rows. Each is idempotent: what is there already, or gone already, counts as done. */
+/** Sends schema changes and compactions to shard groups as log entries. The calls are idempotent: creating something that exists, or dropping something that does not, counts as success. */
 final class SchemaCalls {
 
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(15);
@@ -28,18 +28,20 @@ final class SchemaCalls {
     }
 
     /**
-     * On all these groups at the same time. One that did not take it is brought in line when it answers again.
-     * @param lease under which it was decided: a group that was told of a later one refuses it
-     * @throws LynseException the first failure, naming the group
+     * Applies an entry to the groups in parallel. A group that fails is reconciled when it responds again.
+     *
+     * @param lease the lease epoch of the decision; a group that has seen a later epoch rejects the entry
+     * @throws LynseException the first failure, with the name of the group
      */
     void onAll(List<ShardGroupId> targets, Entry entry, LeaseEpoch lease, Deadline deadline) {
         List<Long> _ = groups.all(targets, group -> on(group, entry, lease, deadline));
     }
 
     /**
-     * On all these groups at the same time, what nobody makes up for where it failed.
-     * @return rows removed
-     * @throws LynseException the first failure; OutcomeUnknown if others did it
+     * Compacts the groups in parallel. Unlike a schema change, a failed compaction is not retried by reconciliation.
+     *
+     * @return the number of rows removed
+     * @throws LynseException the first failure; OutcomeUnknown if some group was or may have been compacted
      */
     long compact(List<ShardGroupId> targets, Entry compaction, Deadline deadline) {
         long removed = 0;
@@ -59,7 +61,7 @@ final class SchemaCalls {
         }
         if (first == null) return removed;
         var failed = new LynseException(first);
-        throw begun ? failed.after("other shard groups are compacted, or may be") : failed;
+        throw begun ? failed.after("other shard groups may already have been compacted") : failed;
     }
 
     private long on(ShardGroupId group, Entry entry, @Nullable LeaseEpoch lease, Deadline deadline) {
@@ -71,7 +73,11 @@ final class SchemaCalls {
         }
     }
 
-    /** @throws LynseException NotFound at once if what it changes, or would lie in, is not there */
+    /**
+     * Applies one catalog repair.
+     *
+     * @throws LynseException NotFound, without a retry, if the collection or its database does not exist
+     */
     void repair(ShardGroupId group, Entry entry, LeaseEpoch lease, Deadline deadline) {
         groups.repair(group, ATTEMPT_MAX, deadline, append(entry, lease));
     }

@@ -1,4 +1,4 @@
-/** Declares databases and collections and brings every primary in line with what is declared. */
+/** Commits database and collection changes to the metadata, and reconciles each primary's catalog with it. */
 @NullMarked
 package io.lynse.coordinator.collection;
 

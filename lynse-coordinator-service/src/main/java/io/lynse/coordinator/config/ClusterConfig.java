@@ -21,11 +21,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as {@code cluster.json} wants it (wire contract 8.1). It seeds the metadata on the first start; later the metadata
- * is the truth. Settings of the process that may also stand in the file are null where the file is silent.
+ * The contents of {@code cluster.json}. They seed the metadata when the cluster is formed; after that, the metadata is authoritative. Process settings are null if the file does not set them.
  *
- * @param databases created on the first start
- * @param owners    as listed; empty: inferred from the primaries
+ * @param databases the databases to create when the cluster is formed
+ * @param owners the metadata owners; if empty, they are inferred from the primaries
  */
 public record ClusterConfig(
         int bucketCount,
@@ -44,22 +43,26 @@ public record ClusterConfig(
 
     public static final int DEFAULT_BUCKET_COUNT = 4096;
 
-    /** There is no file: the cluster exists, and the owners of its metadata tell what it is. */
+    /** Used when there is no file. The coordinator then reads an existing cluster from its metadata owners. */
     public static final ClusterConfig NONE = new ClusterConfig(
             DEFAULT_BUCKET_COUNT, Durability.DEFAULT, List.of(), List.of(), List.of(), null, null, null, null, null, null, null, null);
 
-    /** Every collection keeps two bytes a bucket, and the state file a name. */
+    /** Each bucket costs two bytes per collection in memory, and one group name per collection in the state file. */
     public static final int BUCKET_COUNT_MAX = 1 << 20;
 
     public record Group(String name, NodeAddress primary, long primaryEpoch, List<Replica> replicas) {
         public Group {
             replicas = List.copyOf(replicas);
-            if (name.isBlank()) throw new IllegalArgumentException("a shard group has a name");
+            if (name.isBlank()) throw new IllegalArgumentException("a shard group name must not be blank");
             if (primaryEpoch < 1) throw new IllegalArgumentException("primary_epoch must be at least 1: " + primaryEpoch);
         }
     }
 
-    /** @param state a wish: a replica is active only once it is level with its primary */
+    /**
+     * A configured replica.
+     *
+     * @param state the requested state; a replica becomes active only when it has caught up with its primary
+     */
     public record Replica(NodeAddress address, ReplicaState state) {}
 
     public ClusterConfig {
@@ -73,27 +76,27 @@ public record ClusterConfig(
             int members = 1 + group.replicas().size();
             if (members < durability.minActiveMembers()) {
                 throw new IllegalArgumentException("min_active_members is " + durability.minActiveMembers() + ", but shard group " + group.name() + " has "
-                        + members + (members == 1 ? " member" : " members") + ": it could never take a write");
+                        + members + (members == 1 ? " member" : " members") + ": it could never accept a write");
             }
         }
         refuseRepeats(groups);
         checkOwners(owners);
         if (Stream.concat(nodes(groups), owners.stream()).map(NodeAddress::secure).distinct().count() > 1) {
-            throw new IllegalArgumentException("some nodes have http:// and some https://: all of a cluster show certificates, or none");
+            throw new IllegalArgumentException("some nodes have http:// and some https:// addresses: use TLS on all nodes of a cluster, or on none");
         }
     }
 
-    /** Whether it describes no cluster, so that none can be formed from it. */
+    /** Returns whether this configuration has no shard groups, and so cannot form a cluster. */
     public boolean isNone() {
         return groups.isEmpty();
     }
 
-    /** The owners of the metadata when nobody names any: the first three primaries, or the first where there are fewer than three. */
+    /** Returns the default metadata owners: the first three primaries, or only the first if there are fewer than three groups. */
     public List<NodeAddress> inferredOwners() {
         return groups.stream().limit(groups.size() >= 3 ? 3 : 1).map(Group::primary).toList();
     }
 
-    /** All that it names, group by group. */
+    /** Returns all configured nodes, group by group. */
     public List<NodeAddress> nodes() {
         return nodes(groups).toList();
     }
@@ -103,24 +106,23 @@ public record ClusterConfig(
     }
 
     /**
-     * An even number bears no more losses than the odd one below, and is the mark of a change that did not get through.
+     * Validates a list of metadata owners. An even number tolerates no more failures than one owner fewer, and is reserved as the sign of an incomplete owner change.
      *
-     * @throws IllegalArgumentException for an even number of owners, or one that is named twice
+     * @throws IllegalArgumentException if the number of owners is even, or an owner is listed twice
      */
     public static void checkOwners(List<NodeAddress> owners) {
         int count = owners.size();
         if (count == 2) {
-            throw new IllegalArgumentException("two metadata owners are no use: a majority of two is both, so either one's loss stops all changes;"
-                    + " name one, or three or more");
+            throw new IllegalArgumentException("two metadata owners are not supported: a quorum would need both, so losing either one would block all metadata changes;"
+                    + " specify one, or at least three");
         }
         if (count > 0 && count % 2 == 0) {
-            throw new IllegalArgumentException(count + " metadata owners are no use: they bear the loss of " + (count / 2 - 1) + ", as " + (count - 1)
-                    + " do, and need a larger majority; name " + (count - 1) + " or " + (count + 1));
+            throw new IllegalArgumentException(count + " metadata owners are not supported: an even number needs a larger quorum than " + (count - 1) + " but tolerates the same number of failures (" + (count / 2 - 1) + "); specify " + (count - 1) + " or " + (count + 1));
         }
-        if (new HashSet<>(owners).size() < owners.size()) throw new IllegalArgumentException("a metadata owner is named twice: " + owners);
+        if (new HashSet<>(owners).size() < owners.size()) throw new IllegalArgumentException("a metadata owner is listed twice: " + owners);
     }
 
-    /** The first state of this cluster. Replicas hold nothing yet, so each starts stale whatever the file wishes. */
+    /** Returns the initial metadata. Replicas have no data yet, so they start stale regardless of their configured state. */
     public ClusterImage firstImage(String clusterId) {
         ClusterImage image = ClusterImage.initial(clusterId, bucketCount, durability, groups.stream().map(ClusterConfig::image).toList());
         for (String database : new TreeSet<>(databases)) image = image.apply(new MetadataRecord.DatabaseCreated(database));
@@ -150,10 +152,10 @@ public record ClusterConfig(
 
     private static void claim(Map<NodeAddress, String> places, NodeAddress address, String place) {
         String other = places.putIfAbsent(address, place);
-        if (other != null) throw new IllegalArgumentException(address + " is both " + other + " and " + place + ": every member needs an address of its own");
+        if (other != null) throw new IllegalArgumentException(address + " is both " + other + " and " + place + ": every member needs a unique address");
     }
 
-    /** Everything but the keys. */
+    /** Omits the API keys. */
     @Override
     public String toString() {
         return "ClusterConfig[groups=" + groups + ", bucketCount=" + bucketCount + "]";

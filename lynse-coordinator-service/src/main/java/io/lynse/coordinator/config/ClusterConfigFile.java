@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads {@code cluster.json}. Whatever is wrong with it is one {@link ConfigException} that names the file, the key and the expected form. */
+/** Reads {@code cluster.json}. Every error is a {@link ConfigException} that names the file, the key and the expected format. */
 public final class ClusterConfigFile {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -36,13 +36,17 @@ public final class ClusterConfigFile {
             throw new ConfigException("cluster config " + e.getMessage());
         }
         Json file = tree(path, text);
-        // Warnings come before validation: a misspelt key often explains the error that follows.
+        // Print warnings before validating, because a misspelled key often explains the error that follows.
         Stream.concat(ClusterConfigKeys.warnings(file).stream(), JsonKeys.duplicateWarnings(text).stream())
                 .forEach(warning -> warnings.accept("cluster config " + path + ": " + warning));
         return validate(path, file);
     }
 
-    /** @param path only for messages */
+    /**
+     * Parses the text of a configuration file.
+     *
+     * @param path used only in error messages
+     */
     public static ClusterConfig parse(Path path, String text) {
         return validate(path, tree(path, text));
     }
@@ -68,7 +72,7 @@ public final class ClusterConfigFile {
 
     private static ClusterConfig config(Json file) {
         file.requireObject();
-        // The original takes whole collections from here; taking them over silently empty would be worse than asking.
+        // LynseDB accepts collection definitions here. Reject them instead of silently creating empty collections.
         if (!file.get("collections").keys().isEmpty()) throw file.get("collections").wrong("collections cannot be declared here: create them through the API");
         Json groups = file.first("shard_groups", "shards");
         if (groups == null || groups.elements().isEmpty()) throw new IllegalArgumentException("cluster config requires at least one shard group");
@@ -103,7 +107,7 @@ public final class ClusterConfigFile {
         return groups;
     }
 
-    /** A URI, or an object with a URI and a wished state. */
+    /** Parses a replica, which is a URI or an object with a URI and a requested state. */
     private static ClusterConfig.Replica replica(Json entry) {
         if (!entry.isObject()) return new ClusterConfig.Replica(entry.address(), ReplicaState.ACTIVE);
         Json state = entry.get("state");

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.config;
 
-/** A file that this process cannot start with. The message names the file, the place in it and what is expected: it is all the operator sees. */
+/** A configuration or state problem that prevents startup. The operator sees only the message, so it must name the file, the location and the expected value. */
 public final class ConfigException extends RuntimeException {
 
     private final String message;

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What one coordinator process was told, after flags, environment and {@code cluster.json} were put in order.
+ * The effective settings of one coordinator, merged from flags, the environment and {@code cluster.json}.
  *
- * @param cluster        the cluster as first formed
- * @param statePath      the local cache of the metadata
- * @param shardKeys      the own one is sent to shard nodes; other coordinators prove themselves with any of them
- * @param coordinatorUri how clients and other coordinators reach this one
- * @param lease          for which the leading coordinator may lead without renewing it; the same for all of a cluster
- * @param owners         the shard nodes that are to keep the metadata of a cluster that is formed now; one that exists knows its own
- * @param ownersWait     how long a start waits for them
+ * @param cluster the configuration for forming the cluster
+ * @param statePath the local metadata cache
+ * @param shardKeys this coordinator's key is sent to shard nodes; other coordinators can authenticate with any of the keys
+ * @param coordinatorUri the address at which clients and other coordinators reach this one
+ * @param lease the duration of the leader lease; it must be the same on all coordinators
+ * @param owners the metadata owners for a new cluster; an existing cluster has them in its metadata
+ * @param ownersWait how long startup waits for the metadata owners
  */
 public record CoordinatorSettings(
         ClusterConfig cluster,
@@ -36,13 +36,13 @@ public record CoordinatorSettings(
         owners = List.copyOf(owners);
         ClusterConfig.checkOwners(owners);
         if (Stream.concat(cluster.nodes().stream(), owners.stream()).map(NodeAddress::secure).distinct().count() > 1) {
-            throw new IllegalArgumentException("--metadata-owners and --cluster-config: some nodes have http:// and some https://");
+            throw new IllegalArgumentException("--metadata-owners and --cluster-config: some nodes have http:// and some https:// addresses; use TLS on all nodes, or on none");
         }
         if (!lease.isPositive()) throw new IllegalArgumentException("--coordinator-lease-secs must be above 0: " + lease);
         if (!ownersWait.isPositive()) throw new IllegalArgumentException("--metadata-wait-secs must be above 0: " + ownersWait);
     }
 
-    /** Everything but the keys. */
+    /** Omits the API keys. */
     @Override
     public String toString() {
         return "CoordinatorSettings[statePath=" + statePath + ", coordinatorUri=" + coordinatorUri + ", owners=" + owners + "]";

@@ -7,13 +7,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/**
- * A value of a JSON document together with the place where it stands, such as {@code shard_groups[1].primary}, so that whoever
- * refuses it can say where. Null counts as absent. Everything refused is an {@link IllegalArgumentException} with that place.
- */
+/** A JSON value with its path in the document, such as {@code shard_groups[1].primary}. A JSON null counts as absent. Accessors reject an invalid value with an {@link IllegalArgumentException} that includes the path. */
 public record Json(String place, @Nullable JsonNode node) {
 
-    /** What a parser says is wrong, without its own bookkeeping. */
+    /** Returns the parser's error message without its source location details. */
     public static String complaint(JacksonException malformed) {
         return malformed.getOriginalMessage().replaceAll(" \\(start marker at .*", "").strip();
     }
@@ -30,12 +27,12 @@ public record Json(String place, @Nullable JsonNode node) {
         return node != null && node.isString();
     }
 
-    /** The member of that name, possibly absent. */
+    /** Returns the member with this name, which may be absent. */
     public Json get(String key) {
         return new Json(place.isEmpty() ? key : place + "." + key, node == null ? null : node.get(key));
     }
 
-    /** The first of two names that is there; null: neither. */
+    /** Returns the member named {@code key} or, failing that, {@code alias}. Returns null if both are absent. */
     public @Nullable Json first(String key, String alias) {
         Json found = get(key).absent() ? get(alias) : get(key);
         return found.absent() ? null : found;
@@ -50,7 +47,7 @@ public record Json(String place, @Nullable JsonNode node) {
         if (!isObject()) throw wrong("expected an object {...}, got " + shown());
     }
 
-    /** The elements of a list; none when absent. */
+    /** Returns the elements of a list, or an empty list if the value is absent. */
     public List<Json> elements() {
         if (node == null || absent()) return List.of();
         if (!node.isArray()) throw wrong("expected a list [...], got " + shown());
@@ -59,7 +56,7 @@ public record Json(String place, @Nullable JsonNode node) {
         return elements;
     }
 
-    /** The members of an object, by name; none when absent. */
+    /** Returns the member names of an object, or an empty list if the value is absent. */
     public List<String> keys() {
         if (node == null || absent()) return List.of();
         requireObject();
@@ -68,13 +65,13 @@ public record Json(String place, @Nullable JsonNode node) {
 
     public @Nullable String text() {
         if (node == null || absent()) return null;
-        if (!node.isString()) throw wrong("expected a text, got " + shown());
+        if (!node.isString()) throw wrong("expected a string, got " + shown());
         return node.stringValue();
     }
 
     public String requiredText() {
-        String text = required("expected a text").text();
-        if (text == null) throw wrong("expected a text");
+        String text = required("expected a string").text();
+        if (text == null) throw wrong("expected a string");
         return text;
     }
 

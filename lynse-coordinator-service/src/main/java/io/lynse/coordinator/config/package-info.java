@@ -1,4 +1,4 @@
-/** What an operator says the cluster is: cluster.json and the settings around it. */
+/** Coordinator configuration: cluster.json and the process settings. */
 @NullMarked
 package io.lynse.coordinator.config;
 

@@ -51,7 +51,7 @@ final class ClusterCatalog implements CatalogOperations {
         boolean _ = collections.dropDatabase(database, deadline);
     }
 
-    /** Of a database that does not exist: none, as a coordinator always answered (wire contract 10.1). */
+    /** Returns an empty list for an unknown database, as LynseDB's coordinator does. */
     @Override
     public List<CollectionInfo> listCollections(String database) {
         return authority.image().collectionsOf(database).stream().map(CollectionImage::info).toList();
@@ -85,7 +85,7 @@ final class ClusterCatalog implements CatalogOperations {
         });
     }
 
-    /** Every integer routes alike here, so there is no lock-in to report: only whether binary answers can name all rows (wire contract 6.4). */
+    /** All integer ids are routed the same way, so the result only shows whether binary responses can represent every id. */
     @Override
     public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
         CollectionStats stats = catalog.on(name, collection -> reads.stats(collection, false, Reading.usual(), deadline));

@@ -40,7 +40,7 @@ final class ClusterMaintenance implements MaintenanceOperations {
     @Override
     public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
         catalog.on(name, collection -> {
-            // An empty group is no obstacle, an empty collection is.
+            // Individual groups may be empty, but the collection as a whole must have rows.
             if (mode != null && mode.approximate() && reads.stats(collection, false, Reading.usual(), deadline).rows() == 0) {
                 throw new LynseException(new LynseError.EmptyCollection(name.collection()));
             }
@@ -54,7 +54,7 @@ final class ClusterMaintenance implements MaintenanceOperations {
         return catalog.on(name, collection -> collections.compact(collection, deadline));
     }
 
-    /** Every acknowledged write is in a forced log already; only a checkpoint has something left to do. */
+    /** Every acknowledged write is already in an fsynced log, so only a checkpoint requires work. */
     @Override
     public void persist(CollectionName name, Durability durability, Deadline deadline) {
         catalog.on(name, collection -> {

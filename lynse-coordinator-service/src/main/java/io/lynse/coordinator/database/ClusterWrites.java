@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Resolves the collection name and writes through {@link WriteService}. Retries if the collection was replaced. */
 final class ClusterWrites implements WriteOperations {
 
-    /** What a row of a batch takes on the heap beside its vector and fields: ids, places and bounds, in the request and in what is sent. */
+    /** Heap bytes per row of a batch, excluding its vector and fields. This covers ids, positions and offsets in the request and in the messages to shard nodes. */
     private static final long ROW_BYTES = 128;
 
-    /** The same for a row of a batch in which there are text ids. */
+    /** Like {@link #ROW_BYTES}, for a batch that contains text ids. */
     private static final long TEXT_ROW_BYTES = 384;
 
     private final Catalog catalog;
@@ -40,7 +40,7 @@ final class ClusterWrites implements WriteOperations {
                 collection, batch, key, memory, () -> lowestFreeId(collection, deadline), deadline));
     }
 
-    /** Of the integer ids; the last one for good, if it is taken: none is given then. */
+    /** Returns the highest integer id plus one. Saturates at {@code Long.MAX_VALUE}, after which no ids can be generated. */
     private long lowestFreeId(CollectionImage collection, Deadline deadline) {
         long highest = reads.stats(collection, false, Reading.usual(), deadline).maxId();
         return highest == Long.MAX_VALUE ? highest : highest + 1;

@@ -1,4 +1,4 @@
-/** The public interface of a Lynse service, over a cluster. */
+/** Implements the Lynse service interface on top of a cluster. */
 @NullMarked
 package io.lynse.coordinator.database;
 

@@ -7,13 +7,15 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 
-/** What is to be done about the primary of one shard group. */
+/** The action to take for the primary of one shard group. */
 public sealed interface FailoverDecision {
 
     record Keep(MemberImage primary) implements FailoverDecision {}
 
     /**
-     * @param oldStays  whether the old primary answers: it has every acknowledged write, and stays active under another
+     * Promote the candidate into a new epoch.
+     *
+     * @param oldStays whether the old primary stays in the in-sync set, because it is responsive and has every acknowledged write
      * @param committed the candidate's committed LSN
      */
     record Promote(
@@ -28,12 +30,16 @@ public sealed interface FailoverDecision {
         }
     }
 
-    /** The primary is being stopped, or its disk is full; it leads until another one does. @param next who follows it */
+    /**
+     * Switch over, because the primary is shutting down or its disk is full. It remains the primary until its successor takes over.
+     *
+     * @param next the promotion of the successor
+     */
     record HandOver(Promote next) implements FailoverDecision {}
 
     /** No member can be promoted safely, so the group stays unavailable. */
     record NoSafeMember(ShardGroupId group, Problem problem) implements FailoverDecision {}
 
-    /** The primary is silent, but nobody else has said that it is. */
+    /** This coordinator cannot reach the primary, but the candidate has not confirmed the failure. */
     record Disputed(ShardGroupId group, Problem problem) implements FailoverDecision {}
 }

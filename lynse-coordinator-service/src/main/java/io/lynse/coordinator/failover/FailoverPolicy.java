@@ -19,17 +19,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who becomes primary, and when it is safe. One coordinator that cannot reach a primary proves nothing: the candidate must miss
- * it too. A primary that was restarted is promoted anew, into an epoch it has not led. One whose copy is damaged, or that is being stopped, is
- * followed by another active member, and leads as long as there is none. So is one whose disk hangs: its own word is enough, though the others
- * may still hear it. One whose disk is full hands over to one that has room. A restarted member must also pass {@link RestartCheck}.
+ * Decides which member becomes the primary, and when a promotion is safe.
+ *
+ * <ul>
+ * <li>If the primary is unreachable, the candidate must have lost contact with it too. The view of one coordinator is not enough.
+ * <li>A restarted primary can be promoted again, but only into a new epoch.
+ * <li>A primary that is corrupt or shutting down is replaced by another in-sync member. It stays the primary if there is none.
+ * <li>A primary that reports a stalled disk is replaced, even if its replicas are still in contact with it.
+ * <li>A primary with a full disk hands over to a member that has free space.
+ * <li>A restarted member must also pass {@link RestartCheck}.
+ * </ul>
  */
 public final class FailoverPolicy {
 
     private FailoverPolicy() {}
 
     /**
-     * @param reports        by member; only members that count as healthy, and are who the image says they are
+     * Decides what to do for one group.
+     *
+     * @param reports the latest report of each member that is healthy and has the expected identity
      * @param requireWitness whether a restarted member is promoted only after another in-sync member has reported
      */
     public static FailoverDecision decide(ShardGroupImage group, Map<MemberImage, MemberReport> reports, boolean requireWitness) {
@@ -48,11 +56,11 @@ public final class FailoverPolicy {
         }
         Candidate chosen = best.get();
         if (chosen.wasPrimary() && chosen.report().leads()) return new Keep(group.primary());
-        // It lacks one collection, or has wrong rows; the other one would take no writes of any.
+        // Keep the corrupt primary. It fails for only some data, whereas a candidate with a full disk would reject all writes.
         if (primary != null && primary.leads() && !primary.full() && !primary.draining() && chosen.report().full()) return new Keep(group.primary());
-        if (primary == null && !chosen.report().misses()) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, group.primary() + " is silent, and no member can confirm that it is gone"));
+        if (primary == null && !chosen.report().misses()) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, group.primary() + " is unresponsive, but the candidate replica has not confirmed the failure"));
         if (chosen.wasPrimary() && !chosen.report().needsNewEpoch(group.epoch())) {
-            return new NoSafeMember(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " does not lead: " + chosen.report().trouble()));
+            return new NoSafeMember(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " is not serving as the primary: " + chosen.report().trouble()));
         }
         boolean oldStays = primary != null && primary.isWhole() && !chosen.wasPrimary();
         return chosen.promotion(group, oldStays, cause(group, primary, chosen));
@@ -60,7 +68,7 @@ public final class FailoverPolicy {
 
     private static PromotionCause cause(ShardGroupImage group, @Nullable MemberReport primary, Candidate chosen) {
         if (primary == null) return PromotionCause.SILENT;
-        if (chosen.wasPrimary()) return PromotionCause.RESTARTED; // in whatever state its copy is
+        if (chosen.wasPrimary()) return PromotionCause.RESTARTED; // regardless of its data integrity
         return switch (primary.copy()) {
             case WHOLE -> primary.needsNewEpoch(group.epoch()) ? PromotionCause.RESTARTED : PromotionCause.NOT_LEADING;
             case DAMAGED, LOST -> PromotionCause.DAMAGED;
@@ -68,14 +76,14 @@ public final class FailoverPolicy {
         };
     }
 
-    /** Who follows a primary that leads and could go on: one that takes writes, for two full disks would else hand over to each other for ever. */
+    /** Selects the successor of a primary that could keep serving. The successor must have free space, or two members with full disks would hand over to each other forever. */
     public static Optional<Promote> heir(ShardGroupImage group, Map<MemberImage, MemberReport> reports, PromotionCause cause) {
         var roomy = new HashMap<>(reports);
         roomy.values().removeIf(MemberReport::full);
         return follower(group, roomy, cause);
     }
 
-    /** Any other active member has every acknowledged write, once the primary has verified its log. */
+    /** Selects the best other in-sync member. Such a member has every acknowledged write once the primary has verified its log. */
     private static Optional<Promote> follower(ShardGroupImage group, Map<MemberImage, MemberReport> reports, PromotionCause cause) {
         var others = new HashMap<>(reports);
         others.remove(group.primary());
@@ -93,7 +101,7 @@ public final class FailoverPolicy {
 
     private static Optional<Candidate> best(Stream<Candidate> candidates) {
         return candidates
-                // Each of them has all acknowledged writes; the longest log also keeps the most of those in doubt.
+                // Every candidate has all acknowledged writes. The longest log also preserves the most unacknowledged ones.
                 .max(Comparator.comparing((Candidate candidate) -> candidate.report().isWhole())
                         .thenComparing(candidate -> !candidate.lacksSomething())
                         .thenComparing(candidate -> candidate.report().seen())
@@ -107,9 +115,9 @@ public final class FailoverPolicy {
         List<String> damaged = group.activeMembers().stream()
                 .flatMap(member -> Stream.ofNullable(reports.get(member)).filter(report -> !report.isWhole()).map(report -> member + ": " + report.trouble()))
                 .toList();
-        if (!damaged.isEmpty()) return new Problem(ProblemCode.NO_INTACT_MEMBER, "no active member has a copy that may lead: " + String.join("; ", damaged));
-        String others = group.replicas().isEmpty() ? "" : "no other active member answers, and only force-promote has one lead that may lack writes; ";
-        return new Problem(ProblemCode.PRIMARY_UNAVAILABLE, others + "waits for " + group.primary());
+        if (!damaged.isEmpty()) return new Problem(ProblemCode.NO_INTACT_MEMBER, "no in-sync member has intact data: " + String.join("; ", damaged));
+        String others = group.replicas().isEmpty() ? "" : "no in-sync replica is responding, and force-promote of a stale replica may lose acknowledged writes; ";
+        return new Problem(ProblemCode.PRIMARY_UNAVAILABLE, others + "waiting for " + group.primary());
     }
 
     private record Candidate(MemberImage member, MemberReport report, boolean wasPrimary) {
@@ -118,12 +126,12 @@ public final class FailoverPolicy {
             return new Promote(group.id(), member, group.epoch(), report.seen(), oldStays, cause, report.log().committed());
         }
 
-        /** Who hears no primary calls a copy whole that lacks one collection: it may be the only one. */
+        /** Returns whether this replica lacks a collection. A replica without a primary still reports its data as intact then, because it may be the only one left. */
         boolean lacksSomething() {
             return !wasPrimary && !report.trouble().isEmpty();
         }
 
-        /** A damaged copy is not promoted, nor one that is about to stop; the primary's own leads on, because its log is whole and there may be no other. */
+        /** A corrupt or draining replica is never promoted. The current primary stays eligible while its log is intact, because there may be no alternative. */
         boolean mayLead() {
             return report.isWhole() && !report.draining() || wasPrimary && report.copy() != CopyState.LOST && report.copy() != CopyState.UNCERTAIN;
         }

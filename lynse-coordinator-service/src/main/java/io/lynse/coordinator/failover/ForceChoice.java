@@ -5,18 +5,19 @@ import io.lynse.model.CopyState;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which copy an operator may have promoted by force: a whole one, or a damaged one where no whole one is left. */
+/** Decides whether an operator may force the promotion of a member. Its data must be intact, unless no responsive member has intact data. */
 public final class ForceChoice {
 
     private ForceChoice() {}
 
     /**
-     * @param copies of the members that answer, the candidate's among them
-     * @return why it may not lead; empty: it may
+     * Returns why the candidate must not be promoted, or empty if it may be.
+     *
+     * @param copies the data integrity of each responsive member, including the candidate
      */
     public static Optional<String> refusal(MemberImage candidate, Map<MemberImage, CopyState> copies) {
         CopyState copy = copies.get(candidate);
-        if (copy == null) throw new IllegalArgumentException(candidate + " is not among those that answer: " + copies.keySet());
+        if (copy == null) throw new IllegalArgumentException(candidate + " is not among the responsive members: " + copies.keySet());
         return switch (copy) {
             case WHOLE -> Optional.empty();
             case DAMAGED ->
@@ -24,8 +25,8 @@ public final class ForceChoice {
                         .filter(other -> other.getValue() == CopyState.WHOLE)
                         .map(other -> other.getKey().toString())
                         .min(String::compareTo)
-                        .map(whole -> "that of " + whole + " is whole: promote that one, or stop it if it lacks too much");
-            case LOST, UNCERTAIN -> Optional.of("nothing can be served from it");
+                        .map(whole -> "the data of " + whole + " is intact; promote that member, or stop it first if it is too far behind");
+            case LOST, UNCERTAIN -> Optional.of("the member cannot serve any data");
         };
     }
 }

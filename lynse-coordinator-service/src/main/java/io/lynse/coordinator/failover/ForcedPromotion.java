@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * An operator's promotion that the metadata has accepted, while the members are told. The chosen member is in nobody's set, so those of the
- * epoch before go on acknowledging among themselves until they know, and all of that is lost, too. The operator hears of success when
- * every member has said that it knows, or which have not.
+ * Tracks which members have seen a committed forced promotion.
  *
- * @param unconfirmed members that may still acknowledge in an epoch before
+ * <p>The new primary need not be in the old in-sync set. The members of the old epoch can therefore keep acknowledging writes until they see the new epoch, and those writes are lost too. The response to the operator lists the members that have not confirmed.
+ *
+ * @param unconfirmed members that may still acknowledge writes in an earlier epoch
  */
 public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epoch, Set<MemberImage> unconfirmed) {
 
@@ -24,13 +24,21 @@ public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epo
         unconfirmed = Collections.unmodifiableSet(new LinkedHashSet<>(unconfirmed));
     }
 
-    /** @param after the group as the promotion left it */
+    /**
+     * Starts tracking, with every bound member unconfirmed.
+     *
+     * @param after the group after the promotion
+     */
     public static ForcedPromotion of(ShardGroupImage after) {
         List<MemberImage> met = after.members().stream().filter(MemberImage::bound).toList();
         return new ForcedPromotion(after.id(), after.primary(), after.epoch(), new LinkedHashSet<>(met));
     }
 
-    /** @param seen the highest epoch which that member, address and node id, has on its disk */
+    /**
+     * Records a member's report. The member is confirmed if it has seen the new epoch.
+     *
+     * @param seen the highest epoch that the member has persisted
+     */
     public ForcedPromotion told(MemberImage member, Epoch seen) {
         if (seen.compareTo(epoch) < 0) return this;
         var left = new LinkedHashSet<>(unconfirmed);
@@ -42,11 +50,11 @@ public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epo
         return unconfirmed.isEmpty();
     }
 
-    /** One line for the audit. */
+    /** Returns a one-line summary for the audit log. */
     public String audit() {
-        String done = "shard group " + group + ": " + primary + " was promoted to epoch " + epoch + " by force; what it lacks is lost";
+        String done = "shard group " + group + ": " + primary + " was force-promoted to epoch " + epoch + "; writes that it lacks are lost";
         if (isKnownToAll()) return done;
         var silent = unconfirmed.stream().map(MemberImage::toString).collect(Collectors.toCollection(TreeSet::new));
-        return done + ", and so is what these acknowledge before they hear of it: " + String.join(", ", silent);
+        return done + ", as are writes that these members acknowledge before they see the new epoch: " + String.join(", ", silent);
     }
 }

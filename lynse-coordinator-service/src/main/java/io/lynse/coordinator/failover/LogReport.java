@@ -6,10 +6,10 @@ import io.lynse.model.Lsn;
 /**
  * The state of a member's log, as reported to a probe.
  *
- * @param lastEpoch  the epoch of the last entry; {@link Epoch#NONE} if the log is empty or the member does not report it
- * @param last       the LSN of the last entry
- * @param committed  the highest LSN that the member knows to be committed
- * @param unverified since it started, the member has neither led nor caught up with a primary
+ * @param lastEpoch the epoch of the last entry; {@link Epoch#NONE} if the log is empty or the member does not report it
+ * @param last the LSN of the last entry
+ * @param committed the highest LSN that the member knows to be committed
+ * @param unverified whether, since it started, the member has neither been the primary nor caught up with one
  */
 public record LogReport(Epoch lastEpoch, Lsn last, Lsn committed, boolean unverified) {
 

@@ -8,53 +8,54 @@ import io.lynse.model.Role;
 import java.time.Duration;
 
 /**
- * What a member that counts as healthy last said of itself, after it was shown the group's current view.
+ * The latest status of a healthy member, reported after it received the group's current assignment.
  *
- * @param leads    whether it writes in the view's epoch, now
- * @param seen     highest epoch it has seen
- * @param led      highest epoch it has led
- * @param log      the state of its log
- * @param misses   whether it has itself heard nothing from its primary for the detection time, or was just refused a connection by it
- * @param copy     what it knows of its own copy
- * @param draining whether it is being stopped
- * @param full     whether it refuses writes for want of space on its disk
- * @param trouble  why it does not lead, for people; empty: nothing
+ * @param leads whether the member is serving as the primary in the group's current epoch
+ * @param seen the highest epoch that the member has seen
+ * @param led the highest epoch in which the member has been the primary
+ * @param log the state of its log
+ * @param misses whether the member has lost contact with its primary: no message for the detection time, or a refused connection
+ * @param copy the integrity of its data
+ * @param draining whether it is shutting down
+ * @param full whether it rejects writes because its disk is full
+ * @param trouble why it cannot serve as the primary, for operators; empty if there is no problem
  */
 public record MemberReport(
         boolean leads, Epoch seen, Epoch led, LogReport log, boolean misses, CopyState copy, boolean draining, boolean full, String trouble) {
 
     private static final int FOLLOWER_PART = 3;
 
-    /** Creates the report of a member that states only the end of its log. */
+    /** Creates the report of a member that reports only the last LSN of its log. */
     public MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, boolean misses, CopyState copy, boolean draining, boolean full, String trouble) {
         this(leads, seen, led, new LogReport(Epoch.NONE, lastLsn, Lsn.NONE, false), misses, copy, draining, full, trouble);
     }
 
-    /** Of a member with room on its disk. */
+    /** Creates the report of a member whose disk is not full. */
     public MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, boolean misses, CopyState copy, boolean draining, String trouble) {
         this(leads, seen, led, lastLsn, misses, copy, draining, false, trouble);
     }
 
-    /** Of a member that stays. */
+    /** Creates the report of a member that is not shutting down. */
     public MemberReport(boolean leads, Epoch seen, Epoch led, Lsn lastLsn, boolean misses, CopyState copy, String trouble) {
         this(leads, seen, led, lastLsn, misses, copy, false, trouble);
     }
 
     /**
-     * A member whose disk hangs can commit nothing, and nobody knows what it has: as if a force had failed, until it answers.
-     * @param detection silence after which a member misses its primary, and a primary's disk counts as hanging
+     * Converts a probe response. A member with a stalled disk cannot commit and its durable state is unknown, so it is treated as if an fsync had failed.
+     *
+     * @param detection the time after which an unresponsive primary, or a primary's stalled disk, counts as failed
      */
     public static MemberReport of(NodeReport said, Epoch viewEpoch, Duration detection) {
         boolean isPrimary = said.role() == Role.PRIMARY;
         boolean leads = said.canLead() && isPrimary && said.seenEpoch().equals(viewEpoch);
         boolean misses = said.primaryRefuses() || said.primarySilence().compareTo(detection) >= 0;
-        // Members may share a disk, and are not asked at the same moment: one that hangs, too, is not to follow.
+        // Replicas get a shorter limit. Members may share a disk and are probed at different times, and a replica on the same stalled disk must not be promoted.
         boolean hangs = said.diskSilence().compareTo(isPrimary ? detection : detection.dividedBy(FOLLOWER_PART)) >= 0;
         var log = new LogReport(said.lastEpoch(), said.lastLsn(), said.committedLsn(), said.unverified());
         if (!hangs || said.copy() != CopyState.WHOLE) {
             return new MemberReport(leads, said.seenEpoch(), said.ledEpoch(), log, misses, said.copy(), said.draining(), said.diskFull(), said.trouble());
         }
-        String trouble = "its log has waited for the disk for " + said.diskSilence().toSeconds() + " s";
+        String trouble = "log I/O has been stalled for " + said.diskSilence().toSeconds() + " s";
         return new MemberReport(false, said.seenEpoch(), said.ledEpoch(), log, misses, CopyState.UNCERTAIN, said.draining(), said.diskFull(), trouble);
     }
 
@@ -66,7 +67,7 @@ public record MemberReport(
         return copy == CopyState.WHOLE;
     }
 
-    /** Whether it may not lead this epoch but could lead a later one: it led this one before it was restarted, or knows a later one. */
+    /** Returns whether the member needs a later epoch to be the primary: it already served this epoch before a restart, or it has seen a later one. */
     boolean needsNewEpoch(Epoch epoch) {
         return led.compareTo(epoch) >= 0 || seen.compareTo(epoch) > 0;
     }

@@ -2,30 +2,30 @@ package io.lynse.coordinator.failover;
 
 import java.util.Locale;
 
-/** Why a shard group got a new primary epoch. What an alert says of each stands in docs/operations/monitor.md. */
+/** The reason why a shard group got a new epoch. See docs/operations/monitor.md for the related alerts. */
 public enum PromotionCause {
-    /** Neither this coordinator nor the next primary has heard the old one for long enough. */
+    /** Both this coordinator and the candidate lost contact with the old primary. */
     SILENT,
-    /** The primary was started again: it begins an epoch that it has not led, or another member does. */
+    /** The primary restarted, so it or another member begins a new epoch. */
     RESTARTED,
-    /** The primary runs and answers, but has not begun to lead, and another member has more of the log. */
+    /** The primary responds but has not started serving, and another member has a longer log. */
     NOT_LEADING,
-    /** The primary's copy is not what was written. */
+    /** The primary's data is corrupt. */
     DAMAGED,
-    /** The primary's disk hangs, or a force on it failed. */
+    /** The primary's disk stalled, or an fsync failed. */
     DISK_FAILED,
-    /** The primary had no room for writes, and another member has. */
+    /** The primary's disk is full, and another member has free space. */
     DISK_FULL,
-    /** The primary's process was told to end. */
+    /** The primary is shutting down. */
     STOPPED,
-    /** An operator switched over. */
+    /** An operator requested a switchover. */
     SWITCHOVER,
-    /** An operator gave the address to which the primary's node had moved. */
+    /** An operator changed the primary's address. */
     MOVED,
-    /** An operator took the loss of writes. */
+    /** An operator forced the promotion and accepted data loss. */
     FORCED;
 
-    /** As labels and logs have it. */
+    /** Returns the value used in metric labels and logs. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The promotions that this coordinator brought about, each told once: in the log, and in numbers for metrics. */
+/** Logs and counts the promotions that this coordinator performed. */
 public final class Promotions {
 
     private record Kind(ShardGroupId group, PromotionCause cause) {}
@@ -16,7 +16,11 @@ public final class Promotions {
 
     private final Map<Kind, Long> counts = new ConcurrentHashMap<>();
 
-    /** @param after the group as the metadata accepted it */
+    /**
+     * Records one promotion.
+     *
+     * @param after the group after the promotion was committed
+     */
     public void tell(ShardGroupImage after, PromotionCause cause) {
         counts.merge(new Kind(after.id(), cause), 1L, Long::sum);
         log.atInfo()

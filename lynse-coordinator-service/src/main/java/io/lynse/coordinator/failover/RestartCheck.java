@@ -73,7 +73,7 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
             } else if (witness.copy() != CopyState.DAMAGED && witness.copy() != CopyState.LOST) {
                 if (log.isBehind(witness.log())) {
                     return Optional.of(new Problem(ProblemCode.RESTARTED_MEMBER_BEHIND, member + " was restarted, and its log is behind that of " + other
-                            + ", which cannot lead now. Restart that member, or use force-promote"));
+                            + ", which cannot be promoted now. Restart that member, or use force-promote"));
                 }
                 witnessed = true;
             }

@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes another active member the primary of a group whose primary leads. It takes no new write until all is committed; then the metadata
- * decides, and the two are shown the new view. Requests that come meanwhile are not done and asked again elsewhere, so a client only waits.
+ * Moves the primary role from a working primary to another in-sync member.
+ *
+ * <p>The primary stops accepting writes and waits until its whole log is committed. The change is then committed to the metadata, and both members receive the new assignment. Requests that arrive meanwhile are rejected and retried by the coordinator, so clients see only a delay.
  */
 public final class Switchover {
 
     private static final Logger log = LoggerFactory.getLogger(Switchover.class);
 
-    /** A primary that takes longer waits for a member that hangs: its writes should not wait for this, too. */
+    /** Limits how long writes are blocked. A primary that needs longer is waiting for a stalled replica. */
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
     private static final Duration SHOW = Duration.ofSeconds(1);
@@ -37,7 +38,11 @@ public final class Switchover {
     private final Promotions promotions;
     private final String coordinatorUri;
 
-    /** @param coordinatorUri where nodes reach this coordinator */
+    /**
+     * Creates the service.
+     *
+     * @param coordinatorUri the address at which nodes reach this coordinator
+     */
     public Switchover(MetadataAuthority authority, ShardClients shards, Promotions promotions, String coordinatorUri) {
         this.authority = authority;
         this.shards = shards;
@@ -46,10 +51,12 @@ public final class Switchover {
     }
 
     /**
-     * @param group as it was decided upon
-     * @param lease under which it was decided
-     * @return the group under its new primary
-     * @throws LynseException why the primary goes on; OutcomeUnknown if nobody knows which one leads
+     * Performs the switchover.
+     *
+     * @param group the state of the group on which the decision was based
+     * @param lease the lease epoch of the decision
+     * @return the group with its new primary
+     * @throws LynseException if the old primary remains; OutcomeUnknown if it is unknown whether the metadata changed
      */
     public ShardGroupImage run(ShardGroupImage group, Promote next, LeaseEpoch lease, Deadline deadline) {
         var fence = new GroupFence(group.id(), group.epoch());
@@ -57,7 +64,7 @@ public final class Switchover {
         ClusterImage after;
         try {
             if (!isReady(primary, fence, deadline.atMost(HAND_OVER))) {
-                throw new LynseException(new LynseError.Unavailable(group.primary() + " has not got everything committed in time", RETRY_AFTER));
+                throw new LynseException(new LynseError.Unavailable(group.primary() + " did not commit its pending writes in time for the switchover; it remains the primary", RETRY_AFTER));
             }
             var command = new Command.SwitchOver(next.group(), next.candidate(), next.expected(), next.seen());
             after = authority.propose(new Command.Led(lease, command), deadline).image();
@@ -76,21 +83,21 @@ public final class Switchover {
         try {
             return primary.handOver(fence, true, within);
         } catch (LynseException failed) {
-            if (failed.error() instanceof LynseError.DeadlineExceeded) return false; // it goes on, as nobody else leads yet
+            if (failed.error() instanceof LynseError.DeadlineExceeded) return false; // no successor has been promoted, so the primary resumes
             throw failed;
         }
     }
 
-    /** Else it would by itself, later. One that is not the primary any more has nothing to take back. */
+    /** Makes the primary resume writes now, instead of after its own timeout. Has no effect on a node that is no longer the primary. */
     private static void goOn(ShardClient primary, GroupFence fence) {
         try {
             boolean _ = primary.handOver(fence, false, Deadline.after(SHOW));
         } catch (LynseException gone) {
-            log.atDebug().addKeyValue("node", primary.address()).addKeyValue("reason", gone.error().message()).log("not told to go on");
+            log.atDebug().addKeyValue("node", primary.address()).addKeyValue("reason", gone.error().message()).log("failed to cancel the handover on the primary");
         }
     }
 
-    /** At once, because requests wait for it; whom it does not reach the next probe does. */
+    /** Sends the new assignment immediately, because requests are waiting for it. If this fails, the next probe delivers it. */
     private void show(ClusterImage image, ShardGroupImage group, MemberImage member) {
         shards.at(member.uri()).probe(new View(image, group, coordinatorUri, authority.owners()), Deadline.after(SHOW));
     }

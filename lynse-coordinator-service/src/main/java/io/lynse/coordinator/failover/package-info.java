@@ -1,4 +1,4 @@
-/** Who becomes primary, and when it is safe. */
+/** Decides which member becomes the primary, and when a promotion is safe. */
 @NullMarked
 package io.lynse.coordinator.failover;
 

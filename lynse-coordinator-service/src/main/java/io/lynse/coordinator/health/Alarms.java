@@ -6,10 +6,10 @@ import io.lynse.model.ShardGroupId;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What requests noticed, until somebody has looked at it: many alarms about one thing count once. Safe for use by several threads. */
+/** Holds failure reports from requests until a monitor handles them. Repeated reports about the same node or catalog are coalesced. Thread-safe. */
 public final class Alarms implements Suspicions {
 
-    /** Whoever looks. Never blocks. */
+    /** Receives new alarms. Implementations must not block. */
     interface Listener {
         void suspected(String uri);
 
@@ -58,18 +58,18 @@ public final class Alarms implements Suspicions {
         return health.group(group).map(GroupStatus::reason).orElse("");
     }
 
-    /** From now on; it looks at everything at first, so what was raised before is not told again. */
+    /** Sets the listener. Pending node alarms are discarded, because a new listener starts by probing every node. */
     void tell(Listener next) {
         nodes.clear();
         listener = next;
     }
 
-    /** The node is being looked at: the next alarm is a new one. */
+    /** Clears the node's alarm, so that the next report notifies the listener again. */
     void takeNode(String uri) {
         nodes.remove(uri);
     }
 
-    /** Whether the group's catalog was doubted since the last call. */
+    /** Clears the group's catalog alarm and returns whether it was set. */
     boolean takeCatalog(ShardGroupId group) {
         return catalogs.remove(group);
     }

@@ -3,9 +3,9 @@ package io.lynse.coordinator.health;
 import java.time.Duration;
 
 /**
- * How far a member's log is behind that of its primary.
+ * The replication lag of one member.
  *
- * @param entries that it lacks
- * @param time    since the primary was first seen to have an entry that the member lacks; as coarse as the probes
+ * @param entries the number of log entries that the member lacks
+ * @param time the time since the primary was first seen with an entry that the member lacks; its resolution is the probe interval
  */
 public record Behind(long entries, Duration time) {}

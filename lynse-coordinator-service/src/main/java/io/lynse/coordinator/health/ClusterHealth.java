@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the last probes told: one status per member address and per shard group. Written by the heartbeat alone, read by anyone. */
+/** The latest probe results for each member address and each shard group. Only the group monitors write to it; any thread may read it. */
 public final class ClusterHealth {
 
     private final Map<String, NodeStatus> nodes = new ConcurrentHashMap<>();
@@ -24,7 +24,11 @@ public final class ClusterHealth {
         nodes.put(status.member().uri(), status);
     }
 
-    /** What a member of that group said, in the group's epoch or not. @param nanos monotonic, when it said it */
+    /**
+     * Updates the group's committed LSN and replication lag from a member's report, regardless of the report's epoch.
+     *
+     * @param nanos the monotonic time of the report
+     */
     void heard(ShardGroupImage group, NodeStatus status, long nanos) {
         NodeReport report = status.report();
         if (report == null || !status.healthy()) return;
@@ -39,48 +43,49 @@ public final class ClusterHealth {
         groups.put(status.group(), status);
     }
 
-    /** Empty until the member was probed once. */
+    /** Returns the node's status, or empty before its first probe. */
     public Optional<NodeStatus> node(String uri) {
         return Optional.ofNullable(nodes.get(uri));
     }
 
-    /** The most that a member of the group has said to be committed; {@link Lsn#NONE}: none was heard. */
+    /** Returns the highest committed LSN that any member has reported, or {@link Lsn#NONE} if none has reported. */
     Lsn committed(ShardGroupId group) {
         return committed.getOrDefault(group, Lsn.NONE);
     }
 
-    /** How far a member is behind its primary now. Empty until both were heard. */
+    /** Returns a member's current replication lag, or empty until both it and its primary have reported. */
     public Optional<Behind> behind(ShardGroupId group, MemberImage member) {
         return Optional.ofNullable(lags.get(group)).flatMap(lag -> lag.of(member, System.nanoTime()));
     }
 
-    /** What the group's primary knows of its members' rows. Empty while none says that it leads. */
+    /** Returns the primary's latest comparison of its members' checksums, or empty if the group has no working primary. */
     public Optional<ComparedRows> compared(ShardGroupImage group) {
         return node(group.primary().uri()).filter(NodeStatus::healthy).map(NodeStatus::report).map(NodeReport::compared);
     }
 
-    /** Whether the member there has other rows than its primary, and nobody can tell whose are right. */
+    /** Returns whether the member's rows differ from its primary's, with no majority to show which are correct. */
     public boolean differs(ShardGroupImage group, String uri) {
         return compared(group).filter(compared -> compared.differing().contains(uri)).isPresent();
     }
 
     /**
-     * What is wrong if a group holds collections whose ids this metadata has not given away: it is older than they are, and would give the same ids to others,
-     * whose names then showed their rows. Empty: nothing, as far as the members have been heard.
+     * Checks whether the metadata is older than the data in the shard groups, which is the case if a member reports a collection id that the metadata has not allocated. Such metadata would reuse the id, and a new collection would expose the old one's rows.
+     *
+     * @return a description of the problem, or empty if no report shows one
      */
     public Optional<String> olderMetadata(ClusterImage image) {
         for (ShardGroupImage group : image.groups().values()) {
             for (MemberImage member : group.members()) {
                 long held = node(member.uri()).filter(NodeStatus::healthy).map(NodeStatus::report)
-                        .filter(report -> report.clusterId().equals(image.clusterId())) // else its collections are its own
+                        .filter(report -> report.clusterId().equals(image.clusterId())) // ignore nodes that are not part of this cluster
                         .map(NodeReport::largestCollectionId).orElse(0L);
-                if (held >= image.nextCollectionId()) return Optional.of(member.uri() + " holds collection " + held + ", which the cluster's metadata does not know yet: " + MetadataRecovery.PUT_BACK);
+                if (held >= image.nextCollectionId()) return Optional.of(member.uri() + " has collection " + held + ", which is unknown to the cluster metadata: " + MetadataRecovery.PUT_BACK);
             }
         }
         return Optional.empty();
     }
 
-    /** Empty until the group was judged once. */
+    /** Returns the group's status, or empty before its first evaluation. */
     public Optional<GroupStatus> group(ShardGroupId group) {
         return Optional.ofNullable(groups.get(group));
     }

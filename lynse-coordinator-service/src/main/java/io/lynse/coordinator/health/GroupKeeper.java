@@ -34,12 +34,17 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Sees to one shard group: carries out what its {@link GroupWatch} asks for, and publishes what it learns. The watch and what is
- * published are touched by one thread alone; probes and proposals run beside it and come back as events.
+ * Monitors one shard group. Executes the actions of its {@link GroupWatch} and publishes the resulting status.
+ *
+ * <p>A single thread runs the state machine and publishes. Probes and proposals run on other threads, and their results return as events.
  */
 final class GroupKeeper {
 
-    /** @param probed null: no probe has ended */
+    /**
+     * An event in the inbox.
+     *
+     * @param probed the probe result, or null if the event is not a completed probe
+     */
     private record Arrival(GroupWatch.Event event, @Nullable Probed probed, boolean fromPeer) {
         Arrival(GroupWatch.Event event) {
             this(event, null, false);
@@ -52,10 +57,10 @@ final class GroupKeeper {
 
     private static final Duration PROPOSAL_MAX = Duration.ofSeconds(5);
 
-    /** What other coordinators say beyond that is not heard; they say it again. */
+    /** The inbox size at which messages from other coordinators are dropped. The senders repeat them. */
     private static final int HEARD_MAX = 1000;
 
-    /** Between two messages to the leading coordinator about one node: as often as it would look at most. */
+    /** The minimum interval between reports to the leader about one node. It matches the leader's fastest probe rate for a suspected node. */
     private static final long TOLD_AGAIN_NANOS = Duration.ofMillis(100).toNanos();
 
     private final ShardGroupId id;
@@ -64,12 +69,16 @@ final class GroupKeeper {
     private final GroupWatch watch;
     private final Duration interval;
     private final Consumer<GroupStatus> judged;
-    private final BlockingQueue<Arrival> inbox = new LinkedBlockingQueue<>(); // bounded by what was asked for, one answer each, and by HEARD_MAX
-    private volatile String lastFailure = ""; // of a promotion
-    private final Map<String, String> refusals = new ConcurrentHashMap<>(); // why the node at an address may not join
-    private final Map<String, Long> toldAt = new HashMap<>(); // by address, when the leading coordinator was told last
+    private final BlockingQueue<Arrival> inbox = new LinkedBlockingQueue<>(); // bounded by one result per outstanding action, plus PEER_MESSAGES_MAX
+    private volatile String lastFailure = ""; // the error of the last failed promotion
+    private final Map<String, String> refusals = new ConcurrentHashMap<>(); // by address: why the node could not join
+    private final Map<String, Long> toldAt = new HashMap<>(); // by address: time of the last report to the leader
 
-    /** @param judged hears how the group is after everything that happens; never blocks */
+    /**
+     * Creates the monitor.
+     *
+     * @param judged receives the group's status after every event; must not block
+     */
     GroupKeeper(ShardGroupId id, KeeperMeans means, ExecutorService threads, GroupWatch watch, Duration interval, Consumer<GroupStatus> judged) {
         this.id = id;
         this.means = means;
@@ -79,14 +88,14 @@ final class GroupKeeper {
         this.judged = judged;
     }
 
-    /** Until every member was probed, and what follows at once from that is done; but one that hangs is probed all the time, and others can serve without it. */
+    /** Runs until every member has been probed and the resulting actions are complete. A hung member is probed continuously, so this also returns once all members have a result and the detection time has passed. */
     void settle() throws InterruptedException {
         long begun = System.nanoTime();
         handle(new Arrival(new GroupWatch.Event.Tick()));
         while (!watch.rests(System.nanoTime()) && !(watch.hasSeenAll() && System.nanoTime() - begun > means.detection().toNanos())) step();
     }
 
-    /** Until interrupted, or closed. */
+    /** Processes events until the thread is interrupted or the executor is shut down. */
     void run() {
         while (!Thread.currentThread().isInterrupted()) {
             try {
@@ -96,22 +105,22 @@ final class GroupKeeper {
             } catch (RejectedExecutionException closing) {
                 return;
             } catch (RuntimeException bug) {
-                log.atError().addKeyValue("group", id).setCause(bug).log("seeing to a shard group failed in an unforeseen way");
+                log.atError().addKeyValue("group", id).setCause(bug).log("unexpected error in shard group monitor");
             }
         }
     }
 
-    /** Looks at the node soon, if it is one of this group's. */
+    /** Schedules an early probe of the node, if it belongs to this group. */
     void suspect(String uri) {
         inbox.add(new Arrival(new GroupWatch.Event.Suspected(uri)));
     }
 
-    /** Judges the group anew. */
+    /** Schedules a new evaluation of the group. */
     void nudge() {
         inbox.add(new Arrival(new GroupWatch.Event.Tick()));
     }
 
-    /** Another coordinator says so. */
+    /** Enqueues an event from another coordinator. */
     void hear(GroupWatch.Event event) {
         if (inbox.size() < HEARD_MAX) inbox.add(new Arrival(event, null, true));
     }
@@ -142,7 +151,11 @@ final class GroupKeeper {
         judged.accept(status);
     }
 
-    /** @param lease under which it was decided; a command of it is refused once another one runs, however late it comes */
+    /**
+     * Executes one action.
+     *
+     * @param lease the lease epoch of the decision; the metadata rejects a command from an older lease epoch, however late it arrives
+     */
     private void carryOut(GroupWatch.Action action, ClusterImage image, ShardGroupImage group, Optional<LeaseEpoch> lease) {
         switch (action) {
             case GroupWatch.Action.Probe(MemberImage member) -> threads.execute(() -> probe(member, image, group));
@@ -152,7 +165,7 @@ final class GroupKeeper {
             case GroupWatch.Action.AskOthers(var uris) -> means.peers().toOthers(forWatch(new GroupWatch.Event.Asked(means.coordinatorUri(), uris)));
             case GroupWatch.Action.TellLeader(String uri, NodeId node) -> means.peers().toLeader(forWatch(new GroupWatch.Event.MetByOther(uri, node)));
             case GroupWatch.Action.TellReached(String to, String uri) -> means.peers().to(to, forWatch(new GroupWatch.Event.ReachedByOther(uri)));
-            case GroupWatch.Action.GiveUpLease(String uri) -> means.leadership().giveUp("another coordinator reaches " + uri + " of shard group " + id + ", this one does not");
+            case GroupWatch.Action.GiveUpLease(String uri) -> means.leadership().giveUp("another coordinator can reach " + uri + " of shard group " + id + ", but this one cannot");
         }
     }
 
@@ -160,7 +173,7 @@ final class GroupKeeper {
         return new Peers.Message.ForWatch(id, event);
     }
 
-    /** A request failed here; whoever leads may not have noticed yet. */
+    /** Reports a failed request to the leader, which may not have noticed the failure yet. */
     private void tellLeader(String uri) {
         long now = System.nanoTime();
         Long last = toldAt.get(uri);
@@ -174,7 +187,7 @@ final class GroupKeeper {
         try {
             result = means.probe().probe(member.uri(), new View(image, group, means.coordinatorUri(), means.authority().owners()), interval);
         } catch (RuntimeException bug) {
-            log.atError().addKeyValue("node", member.uri()).setCause(bug).log("a probe failed in an unforeseen way");
+            log.atError().addKeyValue("node", member.uri()).setCause(bug).log("unexpected error in health probe");
             result = new ProbeResult.Silent("the probe failed: " + bug);
         }
         var probed = new Probed(member, result, image.clusterId(), group.epoch());
@@ -225,7 +238,7 @@ final class GroupKeeper {
         try {
             means.switchover().run(group, next, lease, Deadline.after(PROPOSAL_MAX));
         } catch (LynseException refused) {
-            log.atWarn().addKeyValue("group", id).addKeyValue("reason", refused.error().message()).log("a primary that is being stopped, or has a full disk, could not hand over");
+            log.atWarn().addKeyValue("group", id).addKeyValue("reason", refused.error().message()).log("handover failed for a primary that is shutting down or has a full disk");
         } finally {
             inbox.add(new Arrival(new GroupWatch.Event.Settled()));
         }
@@ -246,16 +259,16 @@ final class GroupKeeper {
             case FailoverDecision.Disputed(_, Problem problem) -> new GroupStatus(id, group.epoch(), explained(group, problem));
             case FailoverDecision.Promote promote ->
                 new GroupStatus(id, group.epoch(), new Problem(ProblemCode.PROMOTION_PENDING, promoting(promote.candidate(), leading)));
-            case null -> new GroupStatus(id, group.epoch(), explained(group, new Problem(ProblemCode.NOT_PROBED, group.primary() + " has not answered yet")));
+            case null -> new GroupStatus(id, group.epoch(), explained(group, new Problem(ProblemCode.NOT_PROBED, group.primary() + " has not responded yet")));
         };
     }
 
     private String promoting(MemberImage candidate, boolean leading) {
-        if (!leading) return candidate + " is to be promoted by the leading coordinator";
+        if (!leading) return candidate + " is waiting to be promoted by the leader coordinator";
         return lastFailure.isEmpty() ? candidate + " is being promoted" : lastFailure;
     }
 
-    /** The watch's reason, and what the primary's last probe said. */
+    /** Appends the result of the primary's last probe to a reason. */
     private Problem explained(ShardGroupImage group, Problem problem) {
         String reason = problem.message();
         String message = means.health().node(group.primary().uri())
@@ -284,7 +297,7 @@ final class GroupKeeper {
                 .addKeyValue("node", status.member().uri())
                 .addKeyValue("transport", status.transport())
                 .addKeyValue("reason", status.detour())
-                .log("calls to a node go another way");
+                .log("node transport changed");
     }
 
     private void publish(GroupStatus status) {
@@ -295,6 +308,6 @@ final class GroupKeeper {
                 .addKeyValue("group", status.group())
                 .addKeyValue("epoch", status.epoch())
                 .addKeyValue("reason", status.reason())
-                .log(status.leads() ? "primary leads" : "group without a leading primary");
+                .log(status.leads() ? "primary is serving" : "shard group has no working primary");
     }
 }

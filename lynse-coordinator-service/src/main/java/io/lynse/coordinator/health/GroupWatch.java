@@ -27,18 +27,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One coordinator's eyes on one shard group: whom to probe and when, who counts as healthy, and what to do about the primary.
- * Events in, actions out; no thread, clock or socket. Every coordinator probes, the leading one alone decides.
+ * The state machine that monitors one shard group. It schedules probes, tracks member health and decides on failover. It turns events into actions and uses no threads, clocks or sockets. Every coordinator probes, but only the leader acts on decisions.
  *
- * <p>A member is probed every interval; so many failures in a row open its breaker. The fast path (DESIGN 6): where nobody listens any
- * more, the probe of a node that was healthy under this lease is repeated every {@link #GONE}, still as often, and the other members
- * are asked at the same pace whether they miss the primary too. A dead process is replaced in about a second, a silent one after
- * the interval times the failures. Times are nanoseconds of {@link System#nanoTime}. Not safe for use by several threads.
+ * <p>Each member is probed once per interval, and consecutive failures open its circuit breaker. An unresponsive primary is therefore replaced after the interval times the failure threshold.
+ *
+ * <p>There is a fast path for a dead process. If a node that was healthy in the current lease epoch refuses connections, it is probed every {@link #GONE} until it reaches the same threshold. The other members are probed at that rate too, to learn whether they have lost the primary. Failover then takes about a second.
+ *
+ * <p>Times are {@link System#nanoTime} values. Not thread-safe.
  */
 public final class GroupWatch {
 
     /**
-     * @param fast           whether a refused connection, or what others complain of, is looked at sooner than after an interval
+     * Probe settings.
+     *
+     * @param fast whether a refused connection or a failure report triggers a probe before the interval ends
      * @param requireWitness whether a restarted member is promoted only after another in-sync member has reported
      */
     public record Settings(Duration interval, boolean fast, boolean requireWitness) {
@@ -51,55 +53,55 @@ public final class GroupWatch {
         /** Time has passed, or the image or the lease has changed. */
         record Tick() implements Event {}
 
-        /** A request, or another coordinator, could not reach the node there. */
+        /** A request or another coordinator failed to reach the node. */
         record Suspected(String uri) implements Event {}
 
-        /** The answer to {@link Action.Probe}; comes once for each. */
+        /** The result of an {@link Action.Probe}. Each probe has exactly one. */
         record Probed(String uri, Sighting sighting) implements Event {}
 
-        /** A {@link Action.Bind}, {@link Action.Lead} or {@link Action.SwitchOver} was answered, or nobody knows. */
+        /** A {@link Action.Bind}, {@link Action.Lead} or {@link Action.SwitchOver} has ended, with any outcome. */
         record Settled() implements Event {}
 
-        /** Another coordinator fails to reach these. */
+        /** Another coordinator cannot reach these nodes and asks this one to probe them. */
         record Asked(String by, List<String> uris) implements Event {}
 
-        /** Another coordinator has met a node there that the group does not know yet. */
+        /** Another coordinator has found a node that is not yet bound to this address. */
         record MetByOther(String uri, NodeId node) implements Event {}
 
-        /** Another coordinator that was asked reaches the node there, now. */
+        /** Another coordinator has just reached the node in a probe that this one requested. */
         record ReachedByOther(String uri) implements Event {}
     }
 
     public sealed interface Action {
-        /** With the group's view. {@link Event.Probed} follows. */
+        /** Probe the member and send it the group's assignment. {@link Event.Probed} follows. */
         record Probe(MemberImage member) implements Action {}
 
-        /** {@link Event.Settled} follows. */
+        /** Bind the node id to the address in the metadata. {@link Event.Settled} follows. */
         record Bind(String uri, NodeId node) implements Action {}
 
-        /** {@link Event.Settled} follows. */
+        /** Propose the promotion. {@link Event.Settled} follows. */
         record Lead(Promote promotion) implements Action {}
 
-        /** As {@link Lead}, once the primary has handed over. {@link Event.Settled} follows. */
+        /** Like {@link Lead}, but the primary hands over first. {@link Event.Settled} follows. */
         record SwitchOver(Promote promotion) implements Action {}
 
-        /** {@link Event.ReachedByOther} may follow. */
+        /** Ask the other coordinators to probe these nodes. {@link Event.ReachedByOther} may follow. */
         record AskOthers(List<String> uris) implements Action {}
 
-        /** {@link Event.MetByOther} to the leading coordinator, which may not reach the node itself. */
+        /** Send {@link Event.MetByOther} to the leader, which may be unable to reach the node. */
         record TellLeader(String uri, NodeId node) implements Action {}
 
-        /** To whoever asked: a probe that was sent since has reached the node there. */
+        /** Notify the requesting coordinator that a probe sent after its request reached the node. */
         record TellReached(String to, String uri) implements Action {}
 
-        /** Who reaches what this coordinator does not, leads better. */
+        /** Release the lease, because another coordinator can reach a node that this one cannot. */
         record GiveUpLease(String uri) implements Action {}
     }
 
-    /** Between two probes of a node that somebody suspects. */
+    /** The minimum interval between probes of a suspected node. */
     private static final Duration HURRY = Duration.ofMillis(100);
 
-    /** Between two probes of one where nobody listens. */
+    /** The interval between probes of a node that refuses connections. */
     private static final Duration GONE = Duration.ofMillis(25);
 
     private final Settings settings;
@@ -110,7 +112,7 @@ public final class GroupWatch {
     private boolean proposing;
     private @Nullable ShardGroupImage proposedOn;
     private long proposedAt;
-    private String triedToBind = ""; // address
+    private String triedToBind = ""; // the address of the last bind attempt
     private @Nullable Long askedAt;
 
     public GroupWatch(Settings settings, CircuitBreakerRegistry breakers) {
@@ -119,8 +121,10 @@ public final class GroupWatch {
     }
 
     /**
-     * @param group as the newest image shows it
-     * @param lease under which this coordinator leads; empty: it does not
+     * Processes one event and returns the actions to execute.
+     *
+     * @param group the group in the latest image
+     * @param lease this coordinator's lease epoch, or empty if it is not the leader
      */
     public List<Action> on(Event event, ShardGroupImage group, Optional<LeaseEpoch> lease, long now) {
         follow(group, now);
@@ -160,12 +164,12 @@ public final class GroupWatch {
         return out;
     }
 
-    /** What would be done about the primary; null: too little is known yet. */
+    /** Returns the current failover decision, or null if there are not enough probe results yet. */
     public @Nullable FailoverDecision decision() {
         return decision;
     }
 
-    /** When {@link Event.Tick} is due, if nothing else happens before; at most an interval from now. */
+    /** Returns the time of the next {@link Event.Tick}, which is at most one interval from now. */
     public long nextDue(long now) {
         long next = now + settings.interval().toNanos();
         for (WatchedMember member : members.values()) {
@@ -174,23 +178,23 @@ public final class GroupWatch {
         return next;
     }
 
-    /** Whether nothing is under way: every member was probed, and what followed from it is done. */
+    /** Returns whether no probe or proposal is running or due. */
     public boolean rests(long now) {
         return !proposing && members.values().stream().noneMatch(member -> member.probing() || member.isDue(now));
     }
 
-    /** Whether a probe of every member has ended, in whatever way. */
+    /** Returns whether every member has a probe result, successful or not. */
     public boolean hasSeenAll() {
         return members.values().stream().noneMatch(member -> member.last() == null);
     }
 
-    /** Whether the node there counts as unhealthy. */
+    /** Returns whether the node's circuit breaker is open. */
     public boolean unhealthy(String uri) {
         WatchedMember member = members.get(uri);
         return member != null && member.unhealthy();
     }
 
-    /** A change of the group is shown to its members at once. */
+    /** Applies a change of the group, and schedules immediate probes to deliver the new assignment. */
     private void follow(ShardGroupImage group, long now) {
         ShardGroupImage before = seen;
         if (group.equals(before)) return;
@@ -198,7 +202,7 @@ public final class GroupWatch {
         List<String> uris = group.members().stream().map(MemberImage::uri).toList();
         for (String left : members.keySet().stream().filter(uri -> !uris.contains(uri)).toList()) {
             members.remove(left);
-            breakers.remove(left); // with its metrics; and one that comes back begins anew
+            breakers.remove(left); // also removes its metrics; a returning node gets a new breaker
         }
         for (String uri : uris) {
             WatchedMember member = members.computeIfAbsent(uri, _ -> new WatchedMember(NodeBreaker.of(breakers, uri), now));
@@ -207,7 +211,7 @@ public final class GroupWatch {
         }
     }
 
-    /** Nothing happens before whoever would follow a dead or silent primary misses it, too. */
+    /** Probes the failover candidates sooner, because a promotion must wait until the candidate has also lost the primary. */
     private void hurryWhoMayFollow(ShardGroupImage group, LeaseEpoch lease, long now) {
         WatchedMember primary = watched(group.primary());
         boolean dying = decision instanceof Keep && primary.last() instanceof Sighting.Refused && primary.wasHealthyUnder(lease);
@@ -224,7 +228,7 @@ public final class GroupWatch {
 
     private void probed(String uri, Sighting sighting, @Nullable LeaseEpoch lease, long now, List<Action> out) {
         WatchedMember member = members.get(uri);
-        if (member == null) return; // no member any more
+        if (member == null) return; // no longer a member
         member.saw(sighting, lease);
         for (String by : member.takeAskers()) if (sighting.alive()) out.add(new Action.TellReached(by, uri));
         boolean gone = sighting instanceof Sighting.Refused && settings.fast() && member.wasHealthyUnder(lease);
@@ -233,15 +237,15 @@ public final class GroupWatch {
 
     private @Nullable FailoverDecision decide(ShardGroupImage group) {
         WatchedMember primary = watched(group.primary());
-        if (primary.last() instanceof Sighting.Odd) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " answers, but not as a member"));
+        if (primary.last() instanceof Sighting.Odd) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " responds, but cannot serve as a member"));
         if (primary.lastMet() == null && !primary.unhealthy()) return null;
         var reports = new HashMap<MemberImage, MemberReport>();
         boolean witnessMayCome = false;
         for (MemberImage member : group.members()) {
-            // A primary counts until its breaker says otherwise, a candidate only with what it answered last.
+            // The primary's last report is valid until its breaker opens. A candidate must have responded to its latest probe.
             Sighting.Met met = member.equals(group.primary()) ? primary.lastMet() : watched(member).met();
             if (met != null && member.is(met.node())) reports.put(member, met.report());
-            // If another node answers at the address, the member's disk was replaced, and waiting for it is pointless.
+            // If a different node responds at the address, the member's disk was replaced, so it cannot become a witness.
             witnessMayCome |= met == null && group.activeMembers().contains(member);
         }
         FailoverDecision next = FailoverPolicy.decide(group, reports, settings.requireWitness() && witnessMayCome);
@@ -270,7 +274,7 @@ public final class GroupWatch {
         }
     }
 
-    /** The one that was tried last comes last: a node that is refused, as a copy of another is, keeps nobody else waiting. */
+    /** Returns the addresses with the last attempted one at the end, so that a rejected node, such as a clone of another, cannot starve the rest. */
     private List<String> toBind(ShardGroupImage group) {
         var uris = new ArrayList<>(group.members().stream().map(MemberImage::uri).toList());
         Collections.rotate(uris, -1 - uris.indexOf(triedToBind));
@@ -283,7 +287,7 @@ public final class GroupWatch {
         out.add(new Action.Bind(uri, node));
     }
 
-    /** One proposal at a time, because it may change what the next one would be; and one that changed nothing is made again after an interval. */
+    /** Starts a proposal if one is allowed now. Only one runs at a time, because it can affect the next. A proposal that changed nothing is retried after one interval. */
     private boolean proposes(ShardGroupImage group, long now) {
         if (proposing || group.equals(proposedOn) && now - proposedAt < settings.interval().toNanos()) return false;
         proposing = true;
@@ -295,13 +299,13 @@ public final class GroupWatch {
     private static boolean isStranger(ShardGroupImage group, String uri, NodeId node) {
         for (MemberImage member : group.members()) {
             if (!member.uri().equals(uri)) continue;
-            // Another node at the primary's address: the primary is gone, and waited for or replaced.
+            // A different node at the primary's address is not bound. The group waits for the real primary or fails over.
             return !member.is(node) && !(member.bound() && member.equals(group.primary()));
         }
         return false;
     }
 
-    /** About active members that this coordinator alone may fail to reach: each of them could lead, or say who does. */
+    /** Asks the other coordinators to probe the unhealthy in-sync members, which may be unreachable only from here. Each could be promoted or confirm the primary. */
     private void askOthers(ShardGroupImage group, long now, List<Action> out) {
         if (askedAt != null && now - askedAt < settings.interval().toNanos()) return;
         List<String> silent = group.activeMembers().stream().map(MemberImage::uri).filter(this::unhealthy).toList();
@@ -314,7 +318,7 @@ public final class GroupWatch {
         return unhealthy(uri) && waitsForOthers();
     }
 
-    /** Whether a member that is silent here could make a difference. A primary whose copy is damaged leads only until a whole one is reached. */
+    /** Returns whether reaching an unresponsive member could change the decision. That includes a corrupt primary, which is kept only until an intact member is reached. */
     private boolean waitsForOthers() {
         return switch (decision) {
             case Disputed _, NoSafeMember _ -> true;

@@ -20,19 +20,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Has every shard group seen to, each by a thread of its own, so one hung node delays no other group's promotion. A group that
- * leads again, or whose catalog is doubted, is reconciled beside that.
- */
+/** Runs one monitor per shard group, each on its own thread, so that a hung node cannot delay another group's failover. Also reconciles a group's catalog in the background when the group gets a working primary or its catalog is suspected. */
 public final class Heartbeat implements AutoCloseable {
 
-    /** When a group was last in line, or could not be brought there, and in which of its epochs. */
+    /** The epoch and time of a group's last reconciliation attempt. */
     private record Looked(Epoch epoch, long nanos) {}
 
-    /** A change that was given up by whoever asked for it may arrive after the group was looked at, and nobody doubts it then. */
+    /** Reconciliation also runs periodically. An abandoned schema change can reach a group after its last reconciliation, and no request would report that. */
     private static final Duration RECONCILE_AGAIN = Duration.ofMinutes(1);
 
-    /** What fails at once may do so for days. Shorter than a write that found something missing waits for it. */
+    /** The delay after a failed reconciliation, because the failure can persist for days. It is shorter than the time for which a write waits for a missing collection. */
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
@@ -48,7 +45,11 @@ public final class Heartbeat implements AutoCloseable {
     private final Map<ShardGroupId, Looked> failures = new ConcurrentHashMap<>();
     private final Set<ShardGroupId> reconciling = ConcurrentHashMap.newKeySet();
 
-    /** @param reconciler brings a leading group's catalog in line; throws if it could not */
+    /**
+     * Creates the scheduler.
+     *
+     * @param reconciler reconciles the catalog of a group that has a working primary; throws on failure
+     */
     public Heartbeat(KeeperMeans means, CircuitBreakerRegistry breakers, Consumer<ShardGroupId> reconciler, GroupWatch.Settings settings) {
         this.means = means;
         this.alarms = means.alarms();
@@ -62,7 +63,7 @@ public final class Heartbeat implements AutoCloseable {
         return new GroupKeeper(group, means, threads, new GroupWatch(settings, breakers), settings.interval(), this::judged);
     }
 
-    /** Sees to every group once before it returns: no request is served before the clock has heard of the stamps that nodes have stored, but for those that hang. */
+    /** Probes every group once, then starts the monitors. The first round advances the hybrid clock past the stamps stored on all responsive nodes before any request is served. */
     public void start() {
         var first = new ArrayList<Callable<Void>>();
         for (GroupKeeper keeper : keepers.values()) {
@@ -77,7 +78,7 @@ public final class Heartbeat implements AutoCloseable {
             Thread.currentThread().interrupt();
             return;
         } catch (ExecutionException failed) {
-            log.atError().setCause(failed.getCause()).log("the first look at a shard group failed");
+            log.atError().setCause(failed.getCause()).log("initial probe of a shard group failed");
         }
         alarms.tell(new Alarms.Listener() {
             @Override
@@ -92,7 +93,7 @@ public final class Heartbeat implements AutoCloseable {
             }
         });
         means.leadership().whenChanged(() -> {
-            reconciled.clear(); // by another coordinator since, or not at all
+            reconciled.clear(); // another leader may have changed the groups since
             failures.clear();
             keepers.values().forEach(GroupKeeper::nudge);
         });
@@ -100,7 +101,7 @@ public final class Heartbeat implements AutoCloseable {
         threads.execute(this::meetNewGroups);
     }
 
-    /** Groups come while the cluster runs; none goes. */
+    /** Starts a monitor for each group that is added at run time. Groups are never removed. */
     private void meetNewGroups() {
         ClusterImage image = means.authority().image();
         while (!Thread.currentThread().isInterrupted()) {
@@ -114,7 +115,7 @@ public final class Heartbeat implements AutoCloseable {
         }
     }
 
-    /** What another coordinator says. Never blocks. */
+    /** Handles a message from another coordinator. Never blocks. */
     public void hear(Peers.Message message) {
         GroupKeeper keeper = keepers.get(message.group());
         if (keeper == null) return;
@@ -131,7 +132,7 @@ public final class Heartbeat implements AutoCloseable {
             return;
         }
         if (!status.leads()) return;
-        if (!reconciling.add(group)) return; // a doubt stays until this is over, and until a failure is some time ago
+        if (!reconciling.add(group)) return; // an alarm stays set until the running attempt and any backoff have ended
         boolean justFailed = stands(failures.get(group), status.epoch(), AFTER_FAILURE);
         if (justFailed || !alarms.takeCatalog(group) && stands(reconciled.get(group), status.epoch(), RECONCILE_AGAIN)) {
             reconciling.remove(group);
@@ -152,7 +153,7 @@ public final class Heartbeat implements AutoCloseable {
         } catch (RuntimeException failed) {
             reconciled.remove(group);
             failures.put(group, new Looked(epoch, System.nanoTime()));
-            log.atWarn().addKeyValue("group", group).addKeyValue("reason", failed.getMessage()).log("catalog not reconciled, will be tried again");
+            log.atWarn().addKeyValue("group", group).addKeyValue("reason", failed.getMessage()).log("catalog reconciliation failed; will retry");
         } finally {
             reconciling.remove(group);
         }

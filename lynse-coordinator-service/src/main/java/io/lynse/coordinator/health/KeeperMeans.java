@@ -8,10 +8,10 @@ import io.lynse.model.HybridClock;
 import java.time.Duration;
 
 /**
- * What the keepers of all groups share.
+ * The dependencies that all group monitors share.
  *
- * @param coordinatorUri where nodes and the other coordinators reach this one
- * @param detection      after which a silent node counts as unhealthy, and a member's silent primary as missed
+ * @param coordinatorUri the address at which nodes and other coordinators reach this one
+ * @param detection the time after which an unresponsive node is unhealthy, and a replica has lost its primary
  */
 public record KeeperMeans(
         MetadataAuthority authority,

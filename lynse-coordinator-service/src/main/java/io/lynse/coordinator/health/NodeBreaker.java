@@ -6,8 +6,9 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One node's circuit breaker: so many failed probes in a row open it, one that succeeds closes it. Time plays no part: while it
- * is open every further probe is its trial call, because probing goes on at its own pace whatever the breaker thinks.
+ * The circuit breaker of one node. Consecutive failed probes open it, and one successful probe closes it.
+ *
+ * <p>There is no wait in the open state. Probes continue at their own interval, and each one is a trial call.
  */
 public final class NodeBreaker {
 
@@ -17,13 +18,17 @@ public final class NodeBreaker {
         this.breaker = breaker;
     }
 
-    /** @param failures probes in a row that open a breaker, at least 1 */
+    /**
+     * Creates the registry of breakers.
+     *
+     * @param failures the number of consecutive failed probes that open a breaker, at least 1
+     */
     public static CircuitBreakerRegistry registry(int failures) {
         return CircuitBreakerRegistry.of(CircuitBreakerConfig.custom()
                 .slidingWindowType(CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
                 .slidingWindowSize(failures)
                 .minimumNumberOfCalls(failures)
-                .failureRateThreshold(100) // of a window as long as the count: only failures in a row
+                .failureRateThreshold(100) // with a window of that size, 100% means consecutive failures
                 .permittedNumberOfCallsInHalfOpenState(1)
                 .build());
     }
@@ -32,7 +37,7 @@ public final class NodeBreaker {
         return new NodeBreaker(registry.circuitBreaker(uri));
     }
 
-    /** @return whether the node's health changed */
+    /** Records a probe result and returns whether the node's health changed. */
     public boolean record(boolean success) {
         boolean before = open();
         if (before) breaker.transitionToHalfOpenState();
@@ -41,7 +46,7 @@ public final class NodeBreaker {
         return before != open();
     }
 
-    /** Whether the node counts as unhealthy. */
+    /** Returns whether the breaker is open, which means that the node is unhealthy. */
     public boolean open() {
         return breaker.getState() == CircuitBreaker.State.OPEN;
     }

@@ -23,21 +23,29 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One probe, which brings the view and takes back how the node is: by gRPC; where that fails, by HTTP, where {@code GET /healthz} tells at least
- * whether it lives. It decides by which way the calls to the node go.
+ * Probes a node: sends the group's assignment and receives the node's status.
+ *
+ * <p>The probe uses gRPC and falls back to HTTP, where {@code GET /healthz} at least shows whether the process is alive. The result also selects the transport for other calls to the node.
  */
 public interface NodeProbe {
 
-    /** @param within how long both forms together may take */
+    /**
+     * Probes one node.
+     *
+     * @param within the combined timeout for both transports
+     */
     ProbeResult probe(String uri, View view, Duration within);
 
-    /** @param tls whose certificates are believed */
+    /**
+     * Returns a probe that uses the network.
+     *
+     * @param tls verifies the nodes' certificates
+     */
     static NodeProbe over(ShardClients shards, Tls tls) {
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls.context()).build();
         return (uri, view, within) -> {
             ShardClient node = shards.at(uri);
-            // A hung node must not take two intervals to be found out: the way that worked last gets the larger share. HTTP always gets its
-            // own, so that a pause of this process, which eats up the first, is not taken for the node's silence.
+            // Both attempts must fit in one interval, and the transport that last worked gets the larger share. HTTP always gets its full share, so that a pause of this process during the gRPC attempt is not mistaken for an unresponsive node.
             Duration third = within.dividedBy(3);
             Duration httpShare = node.transport() == Transport.GRPC ? third : third.multipliedBy(2);
             Deadline first = Deadline.after(within.minus(httpShare));
@@ -46,7 +54,7 @@ public interface NodeProbe {
             return switch (grpc) {
                 case ProbeOutcome.Answered(NodeReport report) -> new ProbeResult.Answered(report, "");
                 case ProbeOutcome.Refused(NodeState state, String reason) -> new ProbeResult.Refused(state, reason);
-                // Of a process that died its machine says so at once: there is nothing to be asked by HTTP then. One that was silent has taken its time.
+                // The host of a dead process refuses connections immediately, so HTTP can be skipped. An attempt that timed out has no time left for this check.
                 case ProbeOutcome.NoAnswer failed when failed.contact() != Contact.NONE && !first.passed() && nobodyListens(node.address()) -> gone();
                 case ProbeOutcome.NoAnswer failed -> byHttp(http, node, view, failed, httpShare);
             };
@@ -58,7 +66,7 @@ public interface NodeProbe {
     }
 
     private static ProbeResult gone() {
-        return new ProbeResult.NobodyListens("Connection refused, nobody listens there");
+        return new ProbeResult.NobodyListens("Connection refused: no process is listening");
     }
 
     private static ProbeResult byHttp(HttpClient http, ShardClient node, View view, ProbeOutcome.NoAnswer grpc, Duration within) {
@@ -72,25 +80,25 @@ public interface NodeProbe {
         if (answer instanceof ProbeOutcome.Refused(NodeState state, String reason) && state == NodeState.WRONG_CERTIFICATE) return new ProbeResult.Refused(state, reason);
         String more = answer instanceof ProbeOutcome.Refused(_, String why) ? "; " + why : "";
         Http life = lives.join();
-        // What it is as a member hangs, on a disk that does not answer, say: its group must go on without it.
+        // The process is alive but its member service hangs, for example on a stalled disk. The group must continue without it.
         if (life == Http.OK && answer instanceof ProbeOutcome.NoAnswer(_, Contact contact) && contact == Contact.MADE) {
-            return new ProbeResult.Silent("its process lives and does not answer as a member: " + grpc.reason());
+            return new ProbeResult.Silent("the process is running but does not respond to member probes: " + grpc.reason());
         }
         return switch (life) {
-            case OK -> new ProbeResult.HttpOnly("gRPC fails, HTTP answers: " + grpc.reason() + more + "; open its port " + node.address().grpcPort());
-            case SECURE -> new ProbeResult.Refused(NodeState.WRONG_CERTIFICATE, "it wants a secure connection, and the cluster has its address with http://: start it without --tls-certificate");
-            case REFUSED -> nobodyListens(node.address()) ? gone() : new ProbeResult.Silent(grpc.reason()); // it was dying: ports close one after the other
+            case OK -> new ProbeResult.HttpOnly("the node responds over HTTP but not over gRPC: " + grpc.reason() + more + "; make sure that its gRPC port is open: " + node.address().grpcPort());
+            case SECURE -> new ProbeResult.Refused(NodeState.WRONG_CERTIFICATE, "the node requires TLS, but its cluster address is http://; start it without --tls-certificate");
+            case REFUSED -> nobodyListens(node.address()) ? gone() : new ProbeResult.Silent(grpc.reason()); // a dying process closes its ports one at a time
             case NO_ANSWER -> new ProbeResult.Silent(grpc.reason());
         };
     }
 
     private static String detour(ShardClient node, ProbeOutcome.NoAnswer grpc) {
         if (node.transport() == Transport.GRPC) return "";
-        return "its gRPC port " + node.address().grpcPort() + " cannot be reached from here (" + grpc.reason()
-                + "): reads and writes go by HTTP; replication and the cluster's metadata need that port, open it";
+        return "gRPC port " + node.address().grpcPort() + " cannot be reached from this coordinator (" + grpc.reason()
+                + "); reads and writes use HTTP instead; open the port, because replication and the cluster metadata require it";
     }
 
-    /** How the HTTP form of the probe ended. */
+    /** The result of {@code GET /healthz}. */
     enum Http { OK, SECURE, REFUSED, NO_ANSWER }
 
     private static CompletableFuture<Http> lives(HttpClient http, String uri, Duration within) {
@@ -98,10 +106,10 @@ public interface NodeProbe {
         return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                 .thenApply(answer -> switch (answer.statusCode()) {
                     case 200 -> Http.OK;
-                    case 400 -> Http.SECURE; // so a port that speaks TLS answers plain HTTP
+                    case 400 -> Http.SECURE; // a TLS port responds to plain HTTP with 400
                     default -> Http.NO_ANSWER;
                 })
                 .exceptionally(failure -> failure instanceof CompletionException && failure.getCause() instanceof ConnectException ? Http.REFUSED : Http.NO_ANSWER)
-                .completeOnTimeout(Http.NO_ANSWER, within.toNanos(), TimeUnit.NANOSECONDS); // the request's own does not end the look-up of a name
+                .completeOnTimeout(Http.NO_ANSWER, within.toNanos(), TimeUnit.NANOSECONDS); // the request timeout does not cover DNS resolution
     }
 }

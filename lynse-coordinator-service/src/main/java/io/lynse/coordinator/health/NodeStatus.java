@@ -19,12 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen, @Nullable NodeReport report, String detour) {
 
-    /** Without an answer. */
+    /** Creates the status of a node that sent no report. */
     private NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen) {
         this(member, state, reason, breakerOpen, null, "");
     }
 
-    /** Judges an answer: is this the member that the image means, and does it follow this cluster? @param unhealthy whether its breaker is open */
+    /**
+     * Classifies a probe result. Checks that the node belongs to this cluster and group and has the expected id.
+     *
+     * @param unhealthy whether the node's breaker is open
+     */
     static NodeStatus of(MemberImage member, ProbeResult result, boolean unhealthy, String clusterId, ShardGroupId group, Epoch epoch) {
         return switch (result) {
             case ProbeResult.Silent(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
@@ -37,22 +41,22 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
 
     private static NodeStatus judged(MemberImage member, NodeReport report, boolean breakerOpen, String clusterId, ShardGroupId group, Epoch epoch) {
         if (!report.clusterId().isEmpty() && !report.clusterId().equals(clusterId)) {
-            String reason = "it belongs to cluster " + report.clusterId() + ", this is " + clusterId
-                    + "; start it on an empty data directory, or give this coordinator that cluster's state";
+            String reason = "the node belongs to cluster " + report.clusterId() + ", not to " + clusterId
+                    + "; restart it with an empty data directory, or point this coordinator at that cluster";
             return new NodeStatus(member, NodeState.OTHER_CLUSTER, reason, breakerOpen, report, "");
         }
         if (!report.group().isEmpty() && !report.group().equals(group.value())) {
-            String reason = "its data directory belongs to shard group " + report.group() + ", not to " + group
-                    + "; put the right data directory back, or start the node on an empty one";
+            String reason = "the node's data directory belongs to shard group " + report.group() + ", not to " + group
+                    + "; restore the correct data directory, or restart the node with an empty one";
             return new NodeStatus(member, NodeState.OTHER_GROUP, reason, breakerOpen, report, "");
         }
         NodeId expected = member.nodeId();
         if (expected != null && !expected.equals(report.nodeId())) {
-            String reason = "node " + report.nodeId() + " answers at its address, the cluster waits for node " + expected
-                    + ": a wiped or swapped data directory; put the old one back";
+            String reason = "node " + report.nodeId() + " responds at this address, but the cluster expects node " + expected
+                    + ": the data directory was wiped or swapped; restore the original one";
             return new NodeStatus(member, NodeState.OTHER_NODE, reason, breakerOpen, report, "");
         }
-        // A node that has seen a later epoch than the view's does not take the view, but will once it is promoted above it.
+        // A node that has seen a later epoch ignores this assignment. It joins once a promotion raises the group's epoch above its own.
         boolean waitsForEpoch = report.seenEpoch().compareTo(epoch) > 0;
         if (report.clusterId().isEmpty() && !waitsForEpoch) return new NodeStatus(member, NodeState.NOT_JOINED, report.trouble(), breakerOpen, report, "");
         return new NodeStatus(member, NodeState.HEALTHY, report.trouble(), breakerOpen, report, "");
@@ -62,18 +66,18 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
         return new NodeStatus(member, state, reason, breakerOpen, report, way);
     }
 
-    /** The same, with what the metadata said when the node was to join. */
+    /** Returns this status as {@code copied_node}, with the reason why the metadata rejected the node. */
     NodeStatus copied(String refusal) {
         return new NodeStatus(member, NodeState.COPIED_NODE, refusal, breakerOpen, report, detour);
     }
 
-    /** By which way it answers; null: it does not. */
+    /** Returns the transport over which the node responded, or null if it did not respond. */
     public @Nullable Transport transport() {
         if (report == null) return null;
         return detour.isEmpty() ? Transport.GRPC : Transport.HTTP;
     }
 
-    /** Whether somebody else's disk is at this member's address. */
+    /** Returns whether a node with a different id responds at this member's address. */
     boolean isAnotherNode() {
         return state == NodeState.OTHER_NODE;
     }
@@ -83,12 +87,12 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
         return state == NodeState.OTHER_GROUP;
     }
 
-    /** Whether a disk of another cluster is at this member's address: the member is not there, and that node cannot take its place. */
+    /** Returns whether a node of another cluster has replaced this member at its address. That node cannot join in its place. */
     boolean isDisplaced() {
         return state == NodeState.OTHER_CLUSTER && report != null && member.bound() && !member.is(report.nodeId());
     }
 
-    /** Whether it was silent too often. */
+    /** Returns whether the node has reached the failure threshold. */
     public boolean isUnhealthy() {
         return state == NodeState.UNHEALTHY;
     }

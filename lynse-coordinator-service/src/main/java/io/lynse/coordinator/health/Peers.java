@@ -2,26 +2,30 @@ package io.lynse.coordinator.health;
 
 import io.lynse.model.ShardGroupId;
 
-/** The other coordinators. Nothing here blocks; a message may get lost, and whoever needs the answer asks again. */
+/** Sends messages to the other coordinators. Sends never block and may be lost, so a sender that needs a response repeats its message. */
 public interface Peers {
 
-    /** What coordinators tell each other. */
+    /** A message between coordinators. */
     sealed interface Message {
 
         ShardGroupId group();
 
-        /** For the watch over the group: {@code Suspected}, {@code Asked}, {@code MetByOther} or {@code ReachedByOther}. */
+        /** An event for the group's monitor: {@code Suspected}, {@code ProbeRequested}, {@code NodeSeenByPeer} or {@code ReachedByPeer}. */
         record ForWatch(ShardGroupId group, GroupWatch.Event event) implements Message {}
 
-        /** The group may not hold what is declared. */
+        /** The group's catalog may differ from the metadata. */
         record Doubted(ShardGroupId group) implements Message {}
     }
 
-    /** Nobody is told where this coordinator leads itself, or nobody does. */
+    /** Sends to the leader. Does nothing if there is no leader or this coordinator is the leader. */
     void toLeader(Message message);
 
     void toOthers(Message message);
 
-    /** @param uri of a coordinator, as it gave it with what it asked; one that is none of those registered is told nothing */
+    /**
+     * Sends to one coordinator. Does nothing unless the address is that of a registered coordinator.
+     *
+     * @param uri the address that the coordinator included in its request
+     */
     void to(String uri, Message message);
 }

@@ -3,19 +3,23 @@ package io.lynse.coordinator.health;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 
-/** What one probe of one node brought, in both forms. Only silence counts against its health: every other state is one of its own. */
+/** The combined result of probing a node over gRPC and HTTP. Only a missing response counts as a failure for the circuit breaker. Other problems have their own node states. */
 public sealed interface ProbeResult {
 
-    /** @param detour why calls go to it by HTTP; empty: they go by gRPC */
+    /**
+     * The node sent a report.
+     *
+     * @param detour why calls to the node use HTTP; empty if they use gRPC
+     */
     record Answered(NodeReport report, String detour) implements ProbeResult {}
 
-    /** The node's gRPC port does not answer; its HTTP port does, and says no more than that it lives. */
+    /** The gRPC port is unreachable, and only the HTTP liveness check succeeds. */
     record HttpOnly(String reason) implements ProbeResult {}
 
-    /** The node answers, and will not talk to us: a wrong key, another version, a certificate that is not believed. */
+    /** The node responds but cannot be used, because of a wrong API key, an incompatible version or a TLS failure. */
     record Refused(NodeState state, String reason) implements ProbeResult {}
 
-    /** The machine refused a connection to both of the node's ports. */
+    /** The host refused connections to both of the node's ports. */
     record NobodyListens(String reason) implements ProbeResult {}
 
     record Silent(String reason) implements ProbeResult {}

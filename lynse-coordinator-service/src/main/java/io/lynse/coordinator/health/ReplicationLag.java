@@ -8,23 +8,24 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * How far the members of one shard group are behind the end of their primary's log, from what probes told; a member that is silent has what
- * it had when it was heard last. Safe for use by several threads.
- */
+/** Tracks how far each member of a shard group is behind its primary's log, based on probe reports. An unresponsive member keeps its last reported position. Thread-safe. */
 final class ReplicationLag {
 
-    /** At one probe a second and steady writes a lag of a quarter of an hour is told exactly, and a longer one as at least that. */
+    /** With one probe per second and steady writes, this covers about 17 minutes of lag. A longer lag is reported as that bound. */
     private static final int ENDS_MAX = 1024;
 
     private record End(Lsn lsn, long nanos) {}
 
-    private final ArrayDeque<End> ends = new ArrayDeque<>(); // of the primary's log, when each was first seen; both rise
+    private final ArrayDeque<End> ends = new ArrayDeque<>(); // the primary's last LSNs and when each was first seen, both ascending
     private final Map<MemberImage, Lsn> members = new HashMap<>();
 
-    /** @param nanos monotonic, when the primary said it */
+    /**
+     * Records the last LSN of the primary.
+     *
+     * @param nanos the monotonic time of the report
+     */
     synchronized void primaryAt(Lsn last, long nanos) {
-        // A log may end earlier under another primary: what the one before had beyond that is no measure any more.
+        // A new primary may have a shorter log. Samples beyond its end no longer apply.
         while (!ends.isEmpty() && ends.getLast().lsn().compareTo(last) > 0) ends.removeLast();
         if (!ends.isEmpty() && ends.getLast().lsn().equals(last)) return;
         ends.addLast(new End(last, nanos));
@@ -35,7 +36,7 @@ final class ReplicationLag {
         members.put(member, last);
     }
 
-    /** Forgets who is a member no more. */
+    /** Removes the positions of nodes that are no longer members. */
     synchronized void keepOnly(Iterable<MemberImage> current) {
         var kept = new HashMap<MemberImage, Lsn>();
         for (MemberImage member : current) {
@@ -46,7 +47,7 @@ final class ReplicationLag {
         members.putAll(kept);
     }
 
-    /** Empty until both the member and the primary were heard. */
+    /** Returns the member's lag, or empty until both it and the primary have reported. */
     synchronized Optional<Behind> of(MemberImage member, long nanos) {
         Lsn has = members.get(member);
         if (has == null || ends.isEmpty()) return Optional.empty();

@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One address of a shard group: when it is to be probed, and what its probes brought. Owned by one {@link GroupWatch}. */
+/** The probe schedule and results of one member address. Owned by one {@link GroupWatch}. */
 final class WatchedMember {
 
     private final NodeBreaker breaker;
     private @Nullable Sighting last;
-    private Sighting.@Nullable Met lastMet; // since the breaker was last open
-    private @Nullable LeaseEpoch healthyUnder; // lease under which it was last met
+    private Sighting.@Nullable Met lastMet; // cleared when the breaker opens
+    private @Nullable LeaseEpoch healthyUnder; // the lease epoch of the last report
     private boolean probing;
-    private boolean outdated; // the probe on its way shows a view that is over
-    private final Map<String, Long> askers = new LinkedHashMap<>(); // other coordinators that wait for a probe, and since when
+    private boolean outdated; // the running probe carries an earlier epoch
+    private final Map<String, Long> askers = new LinkedHashMap<>(); // coordinators that requested a probe, with the request time
     private long sentAt;
     private long dueAt;
 
@@ -26,17 +26,17 @@ final class WatchedMember {
         sentAt = now;
     }
 
-    /** What the last probe under this epoch brought. */
+    /** Returns the result of the last probe in this epoch. */
     @Nullable Sighting last() {
         return last;
     }
 
-    /** The last thing it said, while it counts as healthy; what a probe or two did not bring changes nothing yet. */
+    /** Returns the last report in this epoch. It remains valid across failed probes until the breaker opens. */
     Sighting.@Nullable Met lastMet() {
         return lastMet;
     }
 
-    /** What it said to the last probe. */
+    /** Returns the report from the last probe, or null if that probe brought none. */
     Sighting.@Nullable Met met() {
         return last instanceof Sighting.Met met ? met : null;
     }
@@ -57,14 +57,22 @@ final class WatchedMember {
         return !probing && now - dueAt >= 0;
     }
 
-    /** @param next nanoseconds from this probe's start to the next one's */
+    /**
+     * Records the start of a probe.
+     *
+     * @param next nanoseconds until the next probe is due
+     */
     void send(long now, long next) {
         probing = true;
         sentAt = now;
         dueAt = now + next;
     }
 
-    /** What came up while it is being probed is looked at by another probe. @param within nanoseconds since the last probe was sent */
+    /**
+     * Moves the next probe forward. If a probe is running, another one follows it.
+     *
+     * @param within the minimum nanoseconds between the start of the last probe and the next
+     */
     void hurry(long now, long within) {
         long soon = later(now, sentAt + within);
         if (dueAt - soon > 0) dueAt = soon;
@@ -75,14 +83,14 @@ final class WatchedMember {
         hurry(now, 0);
     }
 
-    /** Who asked before the probe was sent that has just been answered. What an older one had brought would be no answer. */
+    /** Removes and returns the coordinators whose request preceded the probe that just completed. Later requests need a newer probe. */
     List<String> takeAskers() {
         List<String> answered = askers.keySet().stream().filter(by -> sentAt - Objects.requireNonNull(askers.get(by)) >= 0).toList();
         answered.forEach(askers::remove);
         return answered;
     }
 
-    /** Another epoch has begun: what the node said of the one before is no news. */
+    /** Discards the results from the previous epoch. */
     void beginEpoch() {
         last = null;
         lastMet = null;

@@ -1,4 +1,4 @@
-/** Probes every node, and what the answers mean: breakers, identity, leadership. */
+/** Probes the shard nodes, and derives their health, their identity and the availability of each primary. */
 @NullMarked
 package io.lynse.coordinator.health;
 

@@ -4,18 +4,26 @@ import io.lynse.error.LynseError;
 import io.lynse.metadata.LeaseEpoch;
 import java.util.Optional;
 
-/** Whether this coordinator leads, for whoever decides. Safe for use by several threads; nothing here blocks. */
+/** Reports whether this coordinator is the leader. Thread-safe and non-blocking. */
 public interface Leadership {
 
-    /** The lease epoch under which it may decide at this moment; empty: it does not lead. Asked anew for each decision. */
+    /** Returns the lease epoch if this coordinator is the leader right now. Callers must check again for every decision. */
     Optional<LeaseEpoch> leads();
 
-    /** What to answer where nobody leads: the wire contract's text (11.3) and, where it is known, why. */
+    /** Returns the error for a request that needs a leader when there is none. It has LynseDB's text, followed by the cause if known. */
     LynseError noLeader();
 
-    /** Leads no more, because another coordinator would do better. @param reason for the log */
+    /**
+     * Releases the lease, because another coordinator is better placed to be the leader.
+     *
+     * @param reason the reason to log
+     */
     void giveUp(String reason);
 
-    /** Runs soon after each change of {@link #leads}. @param listener must not block */
+    /**
+     * Registers a listener that runs soon after each change of {@link #leads}.
+     *
+     * @param listener must not block
+     */
     void whenChanged(Runnable listener);
 }

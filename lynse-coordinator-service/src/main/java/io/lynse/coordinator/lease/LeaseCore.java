@@ -8,26 +8,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One coordinator's part in the lease, on its own monotonic clock (rules 13 and 14 of the specification). What it holds is valid
- * for the duration less a margin, counted from before the request was sent; what another holds is over when nothing of it was
- * observed for the whole duration. Times are nanoseconds of {@link System#nanoTime}. Not safe for use by several threads.
+ * The lease state machine of one coordinator, based on its own monotonic clock. See rules 13 and 14 of docs/internals/replication-model.md.
+ *
+ * <p>This coordinator's lease is valid for the duration minus a margin, counted from before it sent the request. Another coordinator's lease expires when no renewal has been observed for the full duration.
+ *
+ * <p>Times are {@link System#nanoTime} values. Not thread-safe.
  */
 public final class LeaseCore {
 
     /**
-     * @param duration for which a renewal is good
-     * @param margin   by which the holder gives up early; must cover the drift between two clocks over the duration
-     * @param renewal  between two renewals
+     * Lease timing.
+     *
+     * @param duration how long a renewal is valid
+     * @param margin how much earlier the holder considers its lease expired; must cover the clock drift over the duration
+     * @param renewal the interval between renewals
      */
     public record Settings(Duration duration, Duration margin, Duration renewal) {
 
         public static final Settings DEFAULT = of(Duration.ofSeconds(5));
 
         public Settings {
-            if (margin.compareTo(duration) >= 0) throw new IllegalArgumentException("margin " + margin + " leaves nothing of " + duration);
+            if (margin.compareTo(duration) >= 0) throw new IllegalArgumentException("the lease margin " + margin + " must be shorter than the lease duration " + duration);
         }
 
-        /** A fifth as margin, far more than clocks drift apart; three renewals, and at least one a second. */
+        /** Uses a fifth of the duration as the margin, which far exceeds clock drift. Renews three times per duration, and at least once per second. */
         public static Settings of(Duration duration) {
             Duration third = duration.dividedBy(3);
             Duration second = Duration.ofSeconds(1);
@@ -54,7 +58,11 @@ public final class LeaseCore {
         this(settings, self, null, now);
     }
 
-    /** @param predecessor is certainly dead: what it held need not be waited for; null: unknown */
+    /**
+     * Creates the state machine.
+     *
+     * @param predecessor a process known to be dead, whose lease can be taken immediately; null if there is none
+     */
     LeaseCore(Settings settings, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor, long now) {
         this.settings = settings;
         this.self = self;
@@ -65,7 +73,7 @@ public final class LeaseCore {
         abstainsUntil = now;
     }
 
-    /** The metadata, as it was watched or answered. */
+    /** Records the lease from a watched image or a proposal result. */
     public void observe(LeaseImage lease, long now) {
         boolean older = lease.epoch().compareTo(observed.epoch()) < 0 || lease.epoch().equals(observed.epoch()) && lease.renewals() <= observed.renewals();
         if (older) return;
@@ -73,18 +81,19 @@ public final class LeaseCore {
         observedAt = now;
     }
 
-    /** The lease epoch under which this coordinator may decide now; empty: it does not lead. */
+    /** Returns the lease epoch if this coordinator holds a valid lease. */
     public Optional<LeaseEpoch> leads(long now) {
         return validUntil - now > 0 ? Optional.of(held) : Optional.empty();
     }
 
     /**
-     * A lease that somebody holds.
-     * @param since nanoseconds since anything of it was last observed; below the duration
+     * A lease that has not expired.
+     *
+     * @param since nanoseconds since its last observed change; less than the duration
      */
     public record Running(LeaseImage.Holder holder, LeaseEpoch epoch, long since) {}
 
-    /** The lease of whoever holds it, as long as it counts as running here. */
+    /** Returns the current lease of any holder, unless it has expired on this coordinator's clock. */
     public Optional<Running> running(long now) {
         LeaseImage.Holder holder = observed.holder();
         long since = now - observedAt;
@@ -92,7 +101,7 @@ public final class LeaseCore {
         return Optional.of(new Running(holder, observed.epoch(), since));
     }
 
-    /** What to ask of the metadata now, if anything. {@link #answered} or {@link #failed} follows. */
+    /** Returns the command to propose now, if any. The caller must then call {@link #answered} or {@link #failed}. */
     public Optional<Command> due(long now) {
         if (request != null) return Optional.empty();
         Command command;
@@ -100,7 +109,7 @@ public final class LeaseCore {
             if (now - renewedAt < settings.renewal().toNanos()) return Optional.empty();
             command = new Command.RenewLease(self, held);
         } else {
-            // One that was given back need not be waited for; nor one's own, that ran out, or whose answer got lost.
+            // There is no need to wait for a released lease, or for this process's own lease after an expiry or a lost response.
             boolean free = running(now).isEmpty() || self.equals(observed.holder());
             if (!free || abstainsUntil - now > 0) return Optional.empty();
             command = new Command.AcquireLease(self, observed.epoch(), observed.renewals());
@@ -109,7 +118,7 @@ public final class LeaseCore {
         return Optional.of(command);
     }
 
-    /** The command was accepted: this is the lease after it. */
+    /** Records that the command was accepted, with the resulting lease. */
     public void answered(LeaseImage lease, long now) {
         Request sent = request;
         request = null;
@@ -121,20 +130,21 @@ public final class LeaseCore {
         validUntil = sent.sentAt + settings.duration().minus(settings.margin()).toNanos();
     }
 
-    /** The command was refused, or its outcome is unknown. What is held stays valid as long as it was. */
+    /** Records that the command was rejected or its outcome is unknown. A held lease keeps its original expiry. */
     public void failed() {
         request = null;
     }
 
     /**
-     * Stops leading at once: another coordinator reaches what this one does not. For two durations it leaves the lease to the
-     * others, one for a release that got lost and one for them to take it; if none did, leading badly is better than not at all.
+     * Gives up leadership immediately and returns the release command.
+     *
+     * <p>This coordinator then does not compete for two durations: one in case the release is lost, and one for another coordinator to acquire the lease. After that, a poorly connected leader is better than none.
      */
     public Optional<Command> giveUp(long now) {
         Optional<LeaseEpoch> leading = leads(now);
         if (leading.isEmpty()) return Optional.empty();
         validUntil = now;
-        givenUp = held; // a renewal that is on its way prolongs nothing
+        givenUp = held; // a renewal in flight must not extend the lease
         abstainsUntil = now + 2 * settings.duration().toNanos();
         return Optional.of(new Command.ReleaseLease(self, held));
     }

@@ -21,20 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this coordinator announced, and the lease where it should be: takes it when it is free, renews it, gives it back. One thread looks
- * at the metadata and asks one thing of it at a time; what it holds is over when the clock says so, whatever that thread is doing.
+ * Announces this coordinator, and acquires, renews and releases the leader lease.
+ *
+ * <p>One thread polls the metadata and proposes one command at a time. The lease expires by the clock, even if that thread is blocked.
  */
 public final class LeaseKeeper implements Leadership, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
-    /** Between two looks when nothing changes. */
+    /** The poll interval while the metadata does not change. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    /** How long a start waits to see who leads. */
+    /** How long startup waits for a leader. */
     private static final Duration START_MAX = Duration.ofSeconds(3);
 
-    /** Of each thing that a stop asks of the metadata. */
+    /** The timeout of each proposal during shutdown. */
     private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
 
     private final MetadataAuthority authority;
@@ -45,19 +46,21 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Thread thread = Thread.ofPlatform().name("lease").daemon().unstarted(this::run);
 
-    // Guarded by this; nothing blocks under it.
+    // Guarded by this. No blocking call is made while holding the lock.
     private final LeaseCore core;
     private final Presence presence;
-    private @Nullable Command release; // to be asked before anything else
+    private @Nullable Command release; // proposed before any other command
     private boolean closing;
     private LeaseImage.@Nullable Holder leaderSeen;
     private Optional<LeaseEpoch> ledSeen = Optional.empty();
     private boolean elderSeen;
-    private String trouble = ""; // why the metadata's owners decided nothing when they were asked last
+    private String trouble = ""; // why the last proposal failed; empty if it succeeded
 
     /**
-     * @param self        with an incarnation drawn for this start
-     * @param predecessor the process that this one replaces, which is certainly dead; null: unknown
+     * Creates the controller.
+     *
+     * @param self this process, with a new random incarnation
+     * @param predecessor the dead process that this one replaces, or null if unknown
      */
     public LeaseKeeper(
             MetadataAuthority authority, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor, String uri, LeaseCore.Settings settings) {
@@ -75,7 +78,7 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         presence = new Presence(settings.duration(), self, predecessor);
     }
 
-    /** Returns when somebody leads, this coordinator or another, or after a while: without the metadata's owners nobody can. */
+    /** Starts the thread and waits briefly for any coordinator to become the leader. Without a metadata quorum, none can. */
     public void start() {
         thread.start();
         awaitLeader(Deadline.after(START_MAX));
@@ -98,7 +101,7 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
             if (given == null) return;
             release = given;
         }
-        log.atWarn().addKeyValue("reason", reason).log("the lease is given up");
+        log.atWarn().addKeyValue("reason", reason).log("stepping down as the leader coordinator");
     }
 
     @Override
@@ -113,11 +116,11 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         return new LeaseStatus(leads().isPresent(), leader(now), presence.others(now), presence.elder(now).orElse(null));
     }
 
-    /** Waits for somebody to lead; null: nobody did before the deadline. */
+    /** Waits for a leader. Returns null if there is none by the deadline. */
     public synchronized LeaseStatus.@Nullable Leader awaitLeader(Deadline deadline) {
         while (true) {
             LeaseStatus.Leader leader = leader(nanos.getAsLong());
-            // One's own lease that has run out is no leader; it is taken anew.
+            // This coordinator's own expired lease does not count. It must be acquired again.
             if (leader != null && (!leader.self() || leads().isPresent())) return leader;
             if (deadline.passed()) return null;
             try {
@@ -143,7 +146,7 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
             try {
                 if (look()) continue;
             } catch (RuntimeException bug) {
-                log.atError().setCause(bug).log("keeping the lease failed in an unforeseen way");
+                log.atError().setCause(bug).log("unexpected error in lease controller");
             }
             if (isClosing()) break;
             authority.otherThan(seen, Deadline.after(LOOK));
@@ -151,7 +154,11 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         farewell().forEach(command -> ask(command, FAREWELL_MAX));
     }
 
-    /** Looks at the metadata and the clock, and does what follows. @return whether anything was decided, so that there may be more to do at once */
+    /**
+     * Checks the metadata and the clock, and proposes the next command, if any.
+     *
+     * @return whether a command was accepted, in which case another may be due immediately
+     */
     boolean look() {
         Command due = due(authority.image()).orElse(null);
         tell();
@@ -173,9 +180,9 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         boolean leads = core.leads(now).isPresent();
         if (presence.announces(now, leads)) return Optional.of(new Command.AnnounceCoordinator(self, uri));
         if (leads) return core.due(now).or(() -> presence.forgotten(now));
-        // All places may be taken by processes that are long dead, and then nobody leads who would see to it.
+        // Dead processes may fill all coordinator slots, and then there is no leader to remove them.
         if (!presence.registered()) return presence.forgotten(now);
-        // The others must know where the leader is; and of two processes with one id the first alone leads.
+        // Compete only when registered, so that others can find the leader. Of two processes with the same id, only the older one competes.
         return presence.elder(now).isEmpty() ? core.due(now) : Optional.empty();
     }
 
@@ -191,8 +198,8 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         try {
             after = authority.propose(command, Deadline.after(within)).image();
         } catch (LynseException failed) {
-            log.atDebug().addKeyValue("command", command).addKeyValue("reason", failed.error().message()).log("not decided about the coordinators");
-            // A refusal means that this coordinator's image lags, which the next one mends; but not that there is no place left for it.
+            log.atDebug().addKeyValue("command", command).addKeyValue("reason", failed.error().message()).log("lease or announcement proposal failed");
+            // A conflict usually means that the local image lags, which resolves itself. For an announcement, it means that no slot is free.
             if (!(failed.error() instanceof LynseError.Conflict) || command instanceof Command.AnnounceCoordinator) reason = failed.error().message();
         } finally {
             settle(command, after, reason);
@@ -202,7 +209,7 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
 
     private synchronized void settle(Command command, @Nullable ClusterImage after, String reason) {
         long now = nanos.getAsLong();
-        if (trouble.isEmpty() && !reason.isEmpty()) log.atWarn().addKeyValue("reason", reason).log("nothing is decided about the coordinators");
+        if (trouble.isEmpty() && !reason.isEmpty()) log.atWarn().addKeyValue("reason", reason).log("cannot update the coordinator lease or announcement in the cluster metadata");
         trouble = reason;
         boolean ofLease = command instanceof Command.AcquireLease || command instanceof Command.RenewLease;
         if (after != null) {
@@ -214,7 +221,7 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         notifyAll();
     }
 
-    /** What is different since the last call goes to the log and to the listeners. */
+    /** Logs leadership changes since the last call and notifies the listeners. */
     private void tell() {
         boolean changed;
         synchronized (this) {
@@ -224,8 +231,8 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
             if (changed) {
                 var event = log.atInfo().addKeyValue("coordinator", self);
                 led.ifPresentOrElse(
-                        epoch -> event.addKeyValue("lease_epoch", epoch).log("this coordinator leads"),
-                        () -> event.addKeyValue("lease_epoch", ledSeen.orElse(LeaseEpoch.NONE)).log("this coordinator leads no more"));
+                        epoch -> event.addKeyValue("lease_epoch", epoch).log("this coordinator is now the leader"),
+                        () -> event.addKeyValue("lease_epoch", ledSeen.orElse(LeaseEpoch.NONE)).log("this coordinator is no longer the leader"));
             }
             ledSeen = led;
             tellOthers(now);
@@ -235,13 +242,13 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
 
     private void tellOthers(long now) {
         LeaseImage.Holder leader = core.running(now).map(LeaseCore.Running::holder).orElse(null);
-        if (leader != null && !leader.equals(leaderSeen) && !leader.equals(self)) log.atInfo().addKeyValue("coordinator", leader).log("another coordinator leads");
-        if (leader == null && leaderSeen != null) log.atWarn().addKeyValue("coordinator", leaderSeen).log("nobody leads the coordinators any more");
+        if (leader != null && !leader.equals(leaderSeen) && !leader.equals(self)) log.atInfo().addKeyValue("coordinator", leader).log("another coordinator is the leader");
+        if (leader == null && leaderSeen != null) log.atWarn().addKeyValue("coordinator", leaderSeen).log("no coordinator holds the lease");
         leaderSeen = leader;
         CoordinatorImage elder = presence.elder(now).orElse(null);
         if (elder != null && !elderSeen) {
             log.atError().addKeyValue("coordinator", self).addKeyValue("other", elder.process()).addKeyValue("other_uri", elder.uri())
-                    .log("another process with this --coordinator-id is running: this one serves, but will not lead");
+                    .log("another process with this --coordinator-id is running; this process serves requests but cannot become the leader");
         }
         elderSeen = elder != null;
     }
@@ -254,7 +261,7 @@ public final class LeaseKeeper implements Leadership, AutoCloseable {
         return List.of(core.giveUp(nanos.getAsLong()), presence.retires()).stream().flatMap(Optional::stream).toList();
     }
 
-    /** Leads no more at once; then gives the lease back and takes itself out of the image, if the metadata's owners answer in time. */
+    /** Gives up leadership immediately. Then releases the lease and deregisters, if the metadata owners respond in time. */
     @Override
     public void close() {
         synchronized (this) {

@@ -8,20 +8,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads and who else is there, in the eyes of one coordinator.
+ * One coordinator's view of the leader and the other coordinators.
  *
- * @param leads  whether it leads itself
- * @param leader whose lease runs; null: nobody's
- * @param others coordinators that were heard within a lease
- * @param elder  another process with this one's id, which was there first: as long as it lives this one never leads; null: none
+ * @param leads whether this coordinator is the leader
+ * @param leader the holder of the current lease, or null if there is none
+ * @param others the other coordinators that were seen within one lease duration
+ * @param elder an older live process with the same id, which keeps this one from becoming the leader; null if there is none
  */
 public record LeaseStatus(boolean leads, @Nullable Leader leader, List<CoordinatorImage> others, @Nullable CoordinatorImage elder) {
 
     /**
-     * @param uri       empty: it has not announced itself yet
-     * @param self      this very process
-     * @param updatedAt when a renewal was last seen here, on this machine's wall clock
-     * @param expiresAt when its lease is over for this coordinator if no other renewal is seen
+     * The holder of the lease.
+     *
+     * @param uri empty if the holder has not announced itself yet
+     * @param self whether the holder is this process
+     * @param updatedAt when this coordinator last saw a renewal, on its own wall clock
+     * @param expiresAt when this coordinator will consider the lease expired, unless it sees another renewal
      */
     public record Leader(String id, String uri, boolean self, LeaseEpoch epoch, Instant updatedAt, Instant expiresAt) {}
 
@@ -29,7 +31,7 @@ public record LeaseStatus(boolean leads, @Nullable Leader leader, List<Coordinat
         others = List.copyOf(others);
     }
 
-    /** As {@code /coordinator_status} names it (wire contract 8.4). */
+    /** Returns the role as shown in {@code /coordinator_status}. */
     public CoordinatorRole role() {
         if (others.isEmpty()) return CoordinatorRole.SINGLE;
         return leads ? CoordinatorRole.LEADER : CoordinatorRole.STANDBY;

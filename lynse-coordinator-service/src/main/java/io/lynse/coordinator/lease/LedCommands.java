@@ -11,7 +11,7 @@ import io.lynse.model.Deadline;
 import java.util.List;
 import java.util.Optional;
 
-/** Has the commands of the leading coordinator decided: under its lease, or not at all. */
+/** Proposes commands that only the leader may issue. Each is fenced by the lease epoch. */
 public final class LedCommands {
 
     private final MetadataAuthority authority;
@@ -23,8 +23,10 @@ public final class LedCommands {
     }
 
     /**
-     * @param lease   under which it was decided: what follows from it on the groups is done under the same, or not at all
-     * @param records what the command changed; empty: it was so already
+     * An accepted command.
+     *
+     * @param lease the lease epoch of the command; follow-up calls to shard groups must use the same one
+     * @param records the resulting changes; empty if the command changed nothing
      */
     public record Decided(LeaseEpoch lease, List<MetadataRecord> records, ClusterImage image) {
         public Decided {
@@ -32,26 +34,34 @@ public final class LedCommands {
         }
     }
 
-    /** As {@link MetadataAuthority#propose}. @throws LynseException also {@link Leadership#noLeader}, if this coordinator does not lead: nothing was decided */
+    /**
+     * Like {@link MetadataAuthority#propose}, under the current lease.
+     *
+     * @throws LynseException also {@link Leadership#noLeader} if this coordinator is not the leader, in which case nothing changed
+     */
     public Decided propose(Command command, Deadline deadline) {
         LeaseEpoch lease = leadership.leads().orElseThrow(() -> new LynseException(leadership.noLeader()));
         try {
             MetadataAuthority.Accepted accepted = authority.propose(new Command.Led(lease, command), deadline);
             return new Decided(lease, accepted.records(), accepted.image());
         } catch (LynseException refused) {
-            // A refusal of the command itself is the caller's; one of the lease is not, and another coordinator would accept it.
+            // If the conflict is due to an outdated lease, report that there is no leader, because another coordinator would accept the command.
             boolean superseded = refused.error() instanceof LynseError.Conflict && isOver(lease, refused, deadline);
             throw superseded ? new LynseException(leadership.noLeader(), refused) : refused;
         }
     }
 
-    /** What to tell of a failure on the way from what was decided under this lease to the groups: where the lease is over by now, that. */
+    /** Translates the failure of a follow-up call to a shard group. A conflict becomes the no-leader error if the lease has been lost since. */
     public LynseException told(LynseException failed, LeaseEpoch lease) {
         boolean isOver = failed.error() instanceof LynseError.Conflict && !leadership.leads().equals(Optional.of(lease));
         return isOver ? new LynseException(leadership.noLeader(), failed) : failed;
     }
 
-    /** @param refused is thrown where nobody can tell: it was decided that nothing was done */
+    /**
+     * Returns whether the metadata has a different lease epoch by now.
+     *
+     * @param refused rethrown if the metadata cannot be read, because the command is known to have been rejected
+     */
     private boolean isOver(LeaseEpoch lease, LynseException refused, Deadline deadline) {
         try {
             return !authority.confirmed(deadline).lease().epoch().equals(lease);

@@ -13,13 +13,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which coordinators are there, in the eyes of one of them and on its monotonic clock: one that has given a sign of life within a lease
- * duration. A sign is an announcement or, of the holder, a renewal, so that a leader need not announce itself too. Times are
- * nanoseconds of {@link System#nanoTime}. Not safe for use by several threads.
+ * Tracks which coordinators are alive, on this coordinator's monotonic clock.
+ *
+ * <p>A coordinator is alive if it has sent a heartbeat within one lease duration. A heartbeat is an announcement or a lease renewal, so the leader does not need to announce itself as well.
+ *
+ * <p>Times are {@link System#nanoTime} values. Not thread-safe.
  */
 final class Presence {
 
-    /** One that was silent for so many leases is taken out of the image; it would announce itself again. */
+    /** A coordinator is removed from the metadata after this many lease durations without a heartbeat. If it returns, it announces itself again. */
     private static final int FORGOTTEN_AFTER = 10;
 
     private record Sign(long announcements, LeaseEpoch led, long renewals) {}
@@ -29,17 +31,21 @@ final class Presence {
     private final long leaseNanos;
     private final LeaseImage.Holder self;
     private final LeaseImage.@Nullable Holder predecessor;
-    private Map<LeaseImage.Holder, Sighted> sighted = new LinkedHashMap<>(); // in the image's order
+    private Map<LeaseImage.Holder, Sighted> sighted = new LinkedHashMap<>(); // in registration order
     private @Nullable Long announcedAt;
 
-    /** @param predecessor is certainly dead; null: unknown */
+    /**
+     * Creates the tracker.
+     *
+     * @param predecessor a process known to be dead, or null if there is none
+     */
     Presence(Duration lease, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor) {
         leaseNanos = lease.toNanos();
         this.self = self;
         this.predecessor = predecessor;
     }
 
-    /** The metadata, as it was watched or answered. */
+    /** Records the heartbeats in a watched image or a proposal result. */
     void observe(ClusterImage image, long now) {
         var next = new LinkedHashMap<LeaseImage.Holder, Sighted>();
         image.coordinators().forEach((process, coordinator) -> {
@@ -52,22 +58,22 @@ final class Presence {
 
     private static Sign sign(CoordinatorImage coordinator, LeaseImage lease, @Nullable Sighted before) {
         if (coordinator.process().equals(lease.holder())) return new Sign(coordinator.announcements(), lease.epoch(), lease.renewals());
-        // That another one leads now is no sign of it.
+        // Keep the old lease counters, so that losing the lease does not count as a heartbeat.
         return before == null ? new Sign(coordinator.announcements(), LeaseEpoch.NONE, 0)
                 : new Sign(coordinator.announcements(), before.sign.led, before.sign.renewals);
     }
 
-    /** As it announced itself, whether or not it is still there. */
+    /** Returns a coordinator's registration, whether or not it is alive. */
     Optional<CoordinatorImage> known(LeaseImage.Holder process) {
         return Optional.ofNullable(sighted.get(process)).map(Sighted::coordinator);
     }
 
-    /** Those that are there, beside this one. */
+    /** Returns the other live coordinators. */
     List<CoordinatorImage> others(long now) {
         return sighted.values().stream().filter(other -> isOther(other) && isThere(other, now)).map(Sighted::coordinator).toList();
     }
 
-    /** Another process with this one's id that was there before: it is the one that may lead. */
+    /** Returns a live process with the same id that registered earlier. Only that process may become the leader. */
     Optional<CoordinatorImage> elder(long now) {
         for (Sighted one : sighted.values()) {
             if (!isOther(one)) return Optional.empty();
@@ -76,12 +82,16 @@ final class Presence {
         return Optional.empty();
     }
 
-    /** Whether this one has its place among the others; before that it must not lead. */
+    /** Returns whether this coordinator is registered, which it must be to become the leader. */
     boolean registered() {
         return sighted.containsKey(self);
     }
 
-    /** Whether this one should announce itself now. @param leads its renewals are announcements enough */
+    /**
+     * Returns whether an announcement is due, and if so records it as sent.
+     *
+     * @param leads whether this coordinator is the leader, whose renewals serve as heartbeats
+     */
     boolean announces(long now, boolean leads) {
         if (registered() && leads) return false;
         if (announcedAt != null && now - announcedAt < leaseNanos / 3) return false;
@@ -89,7 +99,7 @@ final class Presence {
         return true;
     }
 
-    /** Who is dead, or was not heard for long. */
+    /** Returns a command that removes one coordinator that is dead or has long been inactive, if there is one. */
     Optional<Command> forgotten(long now) {
         return sighted.values().stream()
                 .filter(other -> isOther(other) && (isPredecessor(other) || now - other.at >= FORGOTTEN_AFTER * leaseNanos))
@@ -97,7 +107,7 @@ final class Presence {
                 .map(other -> new Command.RetireCoordinator(other.coordinator.process(), other.coordinator.announcements()));
     }
 
-    /** What takes this one out of the image again, if it is in there. */
+    /** Returns the command that deregisters this coordinator, if it is registered. */
     Optional<Command> retires() {
         return Optional.ofNullable(sighted.get(self)).map(me -> new Command.RetireCoordinator(self, me.coordinator.announcements()));
     }

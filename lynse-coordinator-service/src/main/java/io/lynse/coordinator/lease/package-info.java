@@ -1,4 +1,4 @@
-/** Which coordinator leads. */
+/** Lease-based leader election among coordinators. */
 @NullMarked
 package io.lynse.coordinator.lease;
 

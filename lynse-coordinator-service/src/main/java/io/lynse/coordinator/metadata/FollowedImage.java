@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The image as a follower has it. It never goes back, though the owners it hears may lag behind each other.
+ * The coordinator's copy of the metadata image, with its log position. It never moves backward, even if updates come from a lagging owner.
  *
- * @param position in the owners' log up to which the image is built; 0: it comes from the local cache
+ * @param position the position in the owners' log that the image reflects; 0 if the image comes from the local cache
  */
 record FollowedImage(long position, ClusterImage image) {
 
-    /** With what an owner told; empty: that does not continue this image, so its teller is to be asked again, from {@link #position}. */
+    /** Applies an update from an owner. Returns empty if the update does not continue this image, in which case the caller must watch again from {@link #position}. */
     Optional<FollowedImage> after(OwnerClient.News news) {
         return switch (news) {
             case OwnerClient.News.Whole(long at, ClusterImage whole) -> follows(at, whole) ? Optional.of(new FollowedImage(at, whole)) : Optional.empty();
@@ -24,7 +24,7 @@ record FollowedImage(long position, ClusterImage image) {
         };
     }
 
-    /** Whether that came too late: another owner told more of it meanwhile, but not all. */
+    /** Returns whether this image already includes some, but not all, of the update, because another owner delivered that part first. */
     boolean overtook(OwnerClient.News news) {
         return news instanceof OwnerClient.News.Changes(long from, long at, var _) && from < position && position < at;
     }
@@ -35,7 +35,7 @@ record FollowedImage(long position, ClusterImage image) {
         return new FollowedImage(at, next);
     }
 
-    /** That image, if it is newer. */
+    /** Returns the given image if it is newer, and otherwise this one. */
     FollowedImage newer(long at, ClusterImage whole) {
         return follows(at, whole) ? new FollowedImage(at, whole) : this;
     }

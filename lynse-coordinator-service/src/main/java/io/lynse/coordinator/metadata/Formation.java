@@ -5,17 +5,17 @@ import io.lynse.coordinator.shardclient.OwnerState;
 import java.util.List;
 import java.util.UUID;
 
-/** What a starting coordinator has to do about the owners of the metadata. */
+/** What a starting coordinator must do to find or form the Raft group of metadata owners. */
 public sealed interface Formation {
 
-    /** The cluster exists and those nodes keep it. */
+    /** The cluster exists. Follow these owners. */
     record Follow(String clusterId, List<NodeAddress> owners) implements Formation {
         public Follow {
             owners = List.copyOf(owners);
         }
     }
 
-    /** No node keeps metadata: those are to form a group, or to be told again that they do. Whoever decides this decides the same. */
+    /** No node stores metadata. Form a Raft group of these owners, or repeat an incomplete formation. Every coordinator computes the same group. */
     record Form(UUID group, List<NodeAddress> owners) implements Formation {
         public Form {
             owners = List.copyOf(owners);
@@ -23,11 +23,11 @@ public sealed interface Formation {
     }
 
     /**
-     * A group was formed and has no image yet.
+     * The Raft group exists but has no image yet. Propose the initial image.
      *
-     * @param owners  all of it, as a node that belongs to it told them: who joins must begin with the same ones
-     * @param heard   those of them that answered
-     * @param missing those of them that answered and do not know who belongs to the group
+     * @param owners the full membership, as reported by a member; every joining node must start with the same list
+     * @param heard the owners that responded
+     * @param missing the responding owners that do not know the membership
      */
     record Seed(UUID group, List<OwnerState.Owner> owners, List<NodeAddress> heard, List<NodeAddress> missing) implements Formation {
         public Seed {
@@ -37,13 +37,13 @@ public sealed interface Formation {
         }
     }
 
-    /** It cannot be known yet, because those were not heard. */
+    /** No decision is possible until these nodes respond. */
     record Wait(List<NodeAddress> unheard) implements Formation {
         public Wait {
             unheard = List.copyOf(unheard);
         }
     }
 
-    /** An operator is needed. */
+    /** Startup must fail, because an operator has to intervene. */
     record Refuse(String reason) implements Formation {}
 }

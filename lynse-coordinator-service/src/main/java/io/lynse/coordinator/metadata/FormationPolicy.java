@@ -19,18 +19,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the metadata's owners are there, are to be formed, or are waited for. Never a second group: owners are formed only when every
- * configured node was heard, none keeps metadata and none is a member of a cluster, and their group's id follows from their node ids, so that
- * two coordinators form the same one, and whoever finds it half formed knows it.
+ * Decides whether to follow, form or wait for the metadata owners.
+ *
+ * <p>A second Raft group must never be formed. A group is therefore formed only if every configured node has responded, and none stores metadata or belongs to a cluster. The group id is derived from the owners' node ids, so concurrent coordinators form the same group and can recognize a partly formed one.
  */
 final class FormationPolicy {
 
     private FormationPolicy() {}
 
     /**
-     * @param wanted    the owners of a cluster that does not exist yet
-     * @param answers   every configured node, owner or not, with what it said; null: it was not heard
-     * @param clusterId of the cluster that this coordinator knew before; null: it starts for the first time
+     * Makes the decision.
+     *
+     * @param wanted the owners to use if the cluster does not exist yet
+     * @param answers the response of every configured node, owner or not; null if the node did not respond
+     * @param clusterId the cluster in this coordinator's cache, or null on its first start
      */
     static Formation decide(List<NodeAddress> wanted, Map<NodeAddress, @Nullable OwnerState> answers, @Nullable String clusterId) {
         Map<NodeAddress, @Nullable OwnerState> heard = withoutLeftovers(answers);
@@ -46,20 +48,20 @@ final class FormationPolicy {
             if (state.clusterId() != null) clusters.computeIfAbsent(state.clusterId(), _ -> new ArrayList<>()).add(node);
         });
         if (clusterId != null) return known(clusterId, clusters, heard);
-        if (clusters.size() > 1) return new Formation.Refuse("the configured nodes keep the metadata of different clusters: " + told(clusters));
+        if (clusters.size() > 1) return new Formation.Refuse("the configured nodes store the metadata of different clusters: " + told(clusters));
         if (clusters.size() == 1) {
             var only = clusters.entrySet().iterator().next();
             return new Formation.Follow(only.getKey(), withTheSilent(only.getValue(), heard));
         }
-        if (groups.size() > 1) return new Formation.Refuse("the configured nodes belong to different groups of metadata owners: " + told(groups));
-        // Beside members of a cluster the group is no new one: it was just started.
+        if (groups.size() > 1) return new Formation.Refuse("the configured nodes belong to different Raft groups of metadata owners: " + told(groups));
+        // If any node is a cluster member, the group is not new. Its owners have just restarted and are still loading.
         if (groups.size() == 1 && !members.isEmpty()) return new Formation.Wait(owing(heard));
         if (groups.size() == 1) return seed(groups.keySet().iterator().next(), wanted, heard);
         if (!unheard.isEmpty()) return new Formation.Wait(unheard);
         return members.isEmpty() ? form(wanted, heard) : lost(members);
     }
 
-    /** A copy that an owner kept when it was taken out is no sign that somebody still keeps the metadata. */
+    /** Ignores the leftover metadata on removed owners, which does not show that the cluster still has owners. */
     private static Map<NodeAddress, @Nullable OwnerState> withoutLeftovers(Map<NodeAddress, @Nullable OwnerState> answers) {
         var answered = new HashMap<String, OwnerState>();
         answers.forEach((node, state) -> {
@@ -70,15 +72,19 @@ final class FormationPolicy {
         return heard;
     }
 
-    /** Why a cluster that was found is not the one that is configured; null: it may be. Groups come and go, so one common member is enough. */
+    /**
+     * Checks that a discovered cluster is the configured one. Membership changes over time, so one common member is enough.
+     *
+     * @return an error message, or null if the clusters match
+     */
     static @Nullable String foreign(ClusterImage found, ClusterConfig configured) {
         var members = new TreeSet<String>();
         found.groups().values().forEach(group -> group.members().forEach(member -> members.add(member.uri())));
         boolean shared = configured.groups().stream().anyMatch(group -> members.contains(group.primary().uri())
                 || group.replicas().stream().anyMatch(replica -> members.contains(replica.address().uri())));
         if (shared) return null;
-        return "a configured owner keeps the metadata of cluster " + found.clusterId() + ", whose members are " + members
-                + ": none of them is in --cluster-config. Every cluster needs owners of its own: correct the metadata owners or the shard groups";
+        return "a configured owner stores the metadata of cluster " + found.clusterId() + ", whose members are " + members
+                + ", and none of them is in --cluster-config. Clusters cannot share metadata owners: correct the metadata owners or the shard groups";
     }
 
     private static Formation known(
@@ -86,27 +92,27 @@ final class FormationPolicy {
         List<NodeAddress> owners = clusters.get(clusterId);
         if (owners != null) return new Formation.Follow(clusterId, withTheSilent(owners, heard));
         if (!clusters.isEmpty()) {
-            return new Formation.Refuse("this coordinator belongs to cluster " + clusterId + ", and the configured nodes keep others: " + told(clusters)
-                    + "; give it the right --cluster-config, or another --cluster-state for another cluster");
+            return new Formation.Refuse("this coordinator belongs to cluster " + clusterId + ", but the configured nodes store the metadata of other clusters: " + told(clusters)
+                    + "; correct --cluster-config, or use a different --cluster-state file to join another cluster");
         }
-        // An owner that was just started does not know yet what its group holds.
+        // An owner that has just started does not know its cluster id yet.
         List<NodeAddress> owing = owing(heard);
         if (!owing.isEmpty()) return new Formation.Wait(owing);
-        return new Formation.Refuse("no configured node keeps the metadata of cluster " + clusterId + " any more: the owners' disks were lost."
-                + " Restore one of them; or form them anew from this coordinator's cache: " + MetadataRecovery.COMMAND + "; or begin a new"
-                + " cluster with another --cluster-state, on empty nodes");
+        return new Formation.Refuse("no configured node stores the metadata of cluster " + clusterId + " any more: the owners' data was lost."
+                + " Restore an owner's data directory; or recreate the metadata from this coordinator's cache with " + MetadataRecovery.COMMAND + "; or create a new"
+                + " cluster on empty nodes, with a different --cluster-state");
     }
 
-    /** A place that a node has in a cluster outlives the owners' disks and every coordinator's cache. */
+    /** Reports a cluster whose members exist but whose metadata does not. Nodes remember their cluster even if the owners' data and all caches are lost. */
     private static Formation.Refuse lost(Map<String, List<NodeAddress>> members) {
         if (members.size() > 1) return new Formation.Refuse("the configured nodes are members of different clusters: " + told(members) + "; correct --cluster-config");
-        return new Formation.Refuse("no configured node keeps the metadata of cluster " + members.keySet().iterator().next() + ", of which "
-                + members.values().iterator().next() + " are members: its owners are not configured here, or their disks were lost. Name them in metadata_owners;"
-                + " or restore one of them; or form them anew from the cache of a coordinator that has one: " + MetadataRecovery.COMMAND + ";"
-                + " or begin a new cluster, on empty nodes");
+        return new Formation.Refuse("no configured node stores the metadata of cluster " + members.keySet().iterator().next() + ", although "
+                + members.values().iterator().next() + " are its members: the owners are missing from the configuration, or their data was lost. List them in metadata_owners;"
+                + " or restore an owner's data directory; or recreate the metadata from a coordinator's cache with " + MetadataRecovery.COMMAND + ";"
+                + " or create a new cluster on empty nodes");
     }
 
-    /** Those that were heard, then the owners that they know and that were not: they may be back soon. */
+    /** Returns the responding owners, followed by the unresponsive owners that they list, which may return soon. */
     private static List<NodeAddress> withTheSilent(List<NodeAddress> keepers, Map<NodeAddress, @Nullable OwnerState> heard) {
         var known = new HashSet<String>();
         for (NodeAddress keeper : keepers) {
@@ -134,10 +140,7 @@ final class FormationPolicy {
         return new Formation.Seed(group, owners, known, missing);
     }
 
-    /**
-     * Between its start and that of Raft in it a node knows its group, and not yet who else belongs to it. One that was stopped before its group had a
-     * leader has forgotten them: who would form the same group now tells it again.
-     */
+    /** Handles a Raft group whose membership no node reports. A node knows only its group id until Raft has started, and it loses the membership if it stopped before the first election. If this coordinator would form the same group, it repeats the formation. */
     private static Formation begun(UUID group, List<NodeAddress> wanted, Map<NodeAddress, @Nullable OwnerState> heard) {
         boolean allHeard = wanted.stream().allMatch(node -> heard.get(node) != null);
         if (allHeard && form(wanted, heard) instanceof Formation.Form same && same.group().equals(group)) return same;
@@ -148,7 +151,7 @@ final class FormationPolicy {
         return heard.entrySet().stream().filter(node -> !knows(node.getValue())).map(Map.Entry::getKey).toList();
     }
 
-    /** Whether a node has said all that it is to the metadata. */
+    /** Returns whether a node has responded and, if it is an owner, knows its cluster id. */
     private static boolean knows(@Nullable OwnerState state) {
         return state != null && (state.group() == null || state.clusterId() != null);
     }
@@ -160,13 +163,13 @@ final class FormationPolicy {
     private static Formation form(List<NodeAddress> wanted, Map<NodeAddress, @Nullable OwnerState> heard) {
         String ids = wanted.stream().map(node -> {
             OwnerState state = heard.get(node);
-            if (state == null) throw new IllegalArgumentException("the wanted owner " + node + " was not asked");
+            if (state == null) throw new IllegalArgumentException("the requested owner " + node + " was not queried");
             return state.node().value();
         }).sorted().collect(Collectors.joining(" "));
         return new Formation.Form(UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8)), wanted);
     }
 
     private static String told(Map<?, List<NodeAddress>> nodes) {
-        return nodes.entrySet().stream().map(entry -> entry.getKey() + " by " + entry.getValue()).collect(Collectors.joining(", "));
+        return nodes.entrySet().stream().map(entry -> entry.getKey() + " on " + entry.getValue()).collect(Collectors.joining(", "));
     }
 }

@@ -7,48 +7,56 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.Deadline;
 import java.util.List;
 
-/**
- * Whoever decides what the cluster is. Images come in the order of their meta epoch and never go back. Safe for use by several
- * threads; what blocks, blocks until the deadline at most.
- */
+/** The coordinator's access to the cluster metadata. Images are ordered by meta epoch and never move backward. Thread-safe. Blocking methods return by their deadline. */
 public interface MetadataAuthority extends AutoCloseable {
 
-    /** The newest image known here; it may lag behind the truth. Never blocks. */
+    /** Returns the latest local image, which may be stale. Never blocks. */
     ClusterImage image();
 
     /**
-     * Waits for an image newer than {@code known}.
-     * @return the newest image: still {@code known} when the deadline came first
+     * Waits for an image with a higher meta epoch than {@code known}.
+     *
+     * @return the latest image, which is not newer if the deadline passed first
      */
     ClusterImage newerThan(ClusterImage known, Deadline deadline);
 
     /**
-     * Waits for any change, also one that leaves the meta epoch as it is, as all about coordinators does.
-     * @param known as {@link #image} gave it
-     * @return the newest image: still {@code known} when the deadline came first
+     * Waits for any change, including lease and coordinator changes, which do not increase the meta epoch.
+     *
+     * @param known an image returned by {@link #image}
+     * @return the latest image, which is still {@code known} if the deadline passed first
      */
     ClusterImage otherThan(ClusterImage known, Deadline deadline);
 
-    /** An image that holds every change whose proposal was answered before this call. @throws LynseException Unavailable if nobody can tell */
+    /**
+     * Returns an image that includes every change acknowledged before this call.
+     *
+     * @throws LynseException Unavailable if the metadata owners cannot confirm an image
+     */
     ClusterImage confirmed(Deadline deadline);
 
     /**
-     * Has a command decided. When it returns, the change is durable and {@link #image} shows it.
-     * @throws LynseException the refusal; Unavailable if it was definitely not decided; OutcomeUnknown if it may have been
+     * Proposes a command. On return, the change is durable and visible in {@link #image}.
+     *
+     * @throws LynseException the rejection; Unavailable if the command was certainly not applied; OutcomeUnknown if it may have been
      */
     Accepted propose(Command command, Deadline deadline);
 
-    /** @param records what the command changed; empty: it was so already */
+    /**
+     * An accepted command.
+     *
+     * @param records the resulting changes; empty if the command changed nothing
+     */
     record Accepted(List<MetadataRecord> records, ClusterImage image) {
         public Accepted {
             records = List.copyOf(records);
         }
     }
 
-    /** Addresses of the nodes that decide it, as {@code http://host:port}: whom primaries ask. None: no node does. */
+    /** Returns the addresses of the metadata owners as {@code http://host:port}, to which primaries send their requests. Empty if there are none. */
     List<String> owners();
 
-    /** How those nodes are. Never blocks. */
+    /** Returns the health of the metadata owners. Never blocks. */
     OwnersHealth ownersHealth();
 
     @Override

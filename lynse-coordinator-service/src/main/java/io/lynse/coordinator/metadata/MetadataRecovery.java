@@ -25,30 +25,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Forms the metadata anew from a coordinator's cache, when every disk that had it is lost. {@link RecoveryPolicy} says whether it may be. */
+/** Recreates the metadata from a coordinator's cache after all owners have lost their data. {@link RecoveryPolicy} decides whether that is safe. */
 public final class MetadataRecovery {
 
     private static final Logger log = LoggerFactory.getLogger(MetadataRecovery.class);
     private static final Duration ASK = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** For messages. It takes the flags of the coordinator whose cache it uses. */
+    /** The recovery command, for use in messages. It takes the flags of the coordinator whose cache it uses. */
     public static final String COMMAND = "bin/lynse metadata recover --from-cache";
 
-    /** Of metadata that knows less than the groups; for messages. */
-    public static final String PUT_BACK = "its owners' disks were put back to an older state. Put back newer ones, or form the metadata anew from the newest cache of a"
-            + " coordinator: " + COMMAND;
+    /** The advice in messages about metadata that is older than the shard groups. */
+    public static final String PUT_BACK = "the metadata owners were restored to an older state. Restore newer data directories, or recreate the metadata from the newest"
+            + " coordinator cache with " + COMMAND;
 
-    /** What helps where a majority of the owners has lost its disks; for messages. */
-    public static final String AFTER_LOST_MAJORITY = "The copies that are left are too few: put a lost disk back; or stop the coordinators and form the metadata anew"
-            + " from the newest cache of one: " + COMMAND + ", which says what is in its way";
+    /** The advice in messages when a majority of the owners has lost its data. */
+    public static final String AFTER_LOST_MAJORITY = "Too few owners have the metadata to form a quorum: restore a lost data directory, or stop the coordinators and recreate the metadata"
+            + " from the newest coordinator cache with " + COMMAND + ", which lists any unmet preconditions";
 
     private final ClusterConfig cluster;
     private final List<NodeAddress> wanted;
     private final byte[] proposer;
     private final Function<NodeAddress, ShardClient> clients;
 
-    /** @param wanted who are to keep the metadata @param proposer 16 bytes, drawn at each start */
+    /**
+     * Prepares a recovery.
+     *
+     * @param wanted the new metadata owners
+     * @param proposer 16 random bytes that identify this process
+     */
     public MetadataRecovery(ClusterConfig cluster, List<NodeAddress> wanted, byte[] proposer, Function<NodeAddress, ShardClient> clients) {
         this.cluster = cluster;
         this.wanted = List.copyOf(wanted);
@@ -57,22 +62,24 @@ public final class MetadataRecovery {
     }
 
     /**
-     * @param cached   what is left of the metadata
-     * @param deadline until when the new owners may take to agree
-     * @throws ConfigException if it must not be done, with every reason; or if it could not be done: asking again goes on
+     * Performs the recovery.
+     *
+     * @param cached the image from the coordinator's cache
+     * @param deadline the deadline for the new owners to commit the image
+     * @throws ConfigException with all reasons if recovery is unsafe; or if it did not complete, in which case running it again resumes
      */
     public void recover(ClusterImage cached, Deadline deadline) {
         RecoveryPolicy.Plan plan = RecoveryPolicy.decide(cached, wanted, ask(cached));
         if (!plan.problems().isEmpty()) {
-            throw new ConfigException("the metadata of cluster " + cached.clusterId() + " is not formed anew: " + String.join("; ", plan.problems()));
+            throw new ConfigException("cannot recover the metadata of cluster " + cached.clusterId() + ": " + String.join("; ", plan.problems()));
         }
         ClusterImage begin = cached.recovered();
-        String failure = "no owner took it";
+        String failure = "no owner accepted the metadata";
         var id = new OwnerClient.ProposalId(proposer, 1);
         try {
             for (NodeAddress node : plan.joining()) owner(node).join(plan.group(), plan.owners(), deadline.atMost(ASK));
         } catch (LynseException failed) {
-            throw new ConfigException("the new owners of the metadata could not all be told: " + failed.error().message() + "; run this again");
+            throw new ConfigException("failed to initialize the new metadata owners: " + failed.error().message() + "; run this command again");
         }
         while (!deadline.passed()) {
             for (NodeAddress node : wanted) {
@@ -87,14 +94,14 @@ public final class MetadataRecovery {
             }
             pause();
         }
-        throw new ConfigException("the new owners of the metadata did not agree in time: " + failure + "; run this again");
+        throw new ConfigException("the new metadata owners did not commit the metadata in time: " + failure + "; run this command again");
     }
 
     private OwnerClient owner(NodeAddress node) {
         return clients.apply(node).owner();
     }
 
-    /** All at once: one that hangs delays nobody else's answer. */
+    /** Queries all nodes in parallel, so that a hung node does not delay the others. */
     private Map<NodeAddress, RecoveryPolicy.Word> ask(ClusterImage cached) {
         var groups = new LinkedHashMap<NodeAddress, ShardGroupImage>();
         for (ShardGroupImage group : cached.groups().values()) {
@@ -106,11 +113,15 @@ public final class MetadataRecovery {
         return AllAtOnce.ask(all, node -> ask(node, cached, groups.get(node)));
     }
 
-    /** @param group null: the node is a member of none */
+    /**
+     * Queries one node.
+     *
+     * @param group the node's shard group, or null if it is not a member of any
+     */
     private RecoveryPolicy.Word ask(NodeAddress node, ClusterImage cached, @Nullable ShardGroupImage group) {
         if (clients.apply(node).probe(Deadline.after(ASK)) instanceof ProbeOutcome.Refused(_, String reason)) return new RecoveryPolicy.Word(null, null, reason);
         OwnerState owner = describe(node, Deadline.after(ASK));
-        // With the view that the cluster's coordinators showed it last: it learns nothing by it.
+        // The probe carries the cached assignment, which the node has already seen, so it changes nothing.
         RecoveryPolicy.Member member = group != null
                         && clients.apply(node).probe(new View(cached, group, "", List.of()), Deadline.after(ASK)) instanceof ProbeOutcome.Answered(var report)
                 ? new RecoveryPolicy.Member(report.seenEpoch(), report.largestCollectionId())
@@ -118,7 +129,7 @@ public final class MetadataRecovery {
         return new RecoveryPolicy.Word(owner, member);
     }
 
-    /** More than once: a channel that failed some time ago tells that once again before it tries anew. @return null: it was not heard */
+    /** Queries a node's owner state, and returns null if it does not respond. Retries, because a gRPC channel reports an earlier failure once more before it reconnects. */
     private @Nullable OwnerState describe(NodeAddress node, Deadline deadline) {
         while (true) {
             try {
@@ -135,7 +146,7 @@ public final class MetadataRecovery {
             Thread.sleep(PAUSE);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new ConfigException("stopped while the metadata was formed anew");
+            throw new ConfigException("interrupted during metadata recovery");
         }
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the owners of this cluster's metadata when a coordinator starts, and forms them where the cluster is new. */
+/** Discovers the metadata owners when a coordinator starts, and forms their Raft group if the cluster is new. */
 public final class Owners {
 
     private static final Logger log = LoggerFactory.getLogger(Owners.class);
@@ -36,8 +36,10 @@ public final class Owners {
     private long proposals;
 
     /**
-     * @param wanted   the owners of a cluster that is formed now
-     * @param proposer 16 bytes, drawn at each start
+     * Prepares the discovery.
+     *
+     * @param wanted the owners to use if a new cluster is formed
+     * @param proposer 16 random bytes that identify this process
      */
     public Owners(ClusterConfig cluster, List<NodeAddress> wanted, byte[] proposer, Function<NodeAddress, OwnerClient> clients) {
         this.cluster = cluster;
@@ -52,17 +54,17 @@ public final class Owners {
     }
 
     /**
-     * The authority over this cluster. With a cache of an earlier start it comes at once, reachable owners or not.
+     * Connects to the cluster's metadata. With a valid cache, this does not wait for unreachable owners.
      *
-     * @param cache    taken over
-     * @param deadline until when owners are waited for; what is asked then is still answered
-     * @throws ConfigException if they cannot be had: who answered what, and what to do
+     * @param cache the cache file, which the returned authority owns
+     * @param deadline how long to wait for the owners; a round of queries in progress still completes
+     * @throws ConfigException if the owners cannot be found or formed; the message has the nodes' responses and the remedy
      */
     public OwnersAuthority authority(StateFile cache, Deadline deadline) {
         StateFile.Content content = cache.read();
         ClusterImage cached = content instanceof StateFile.Content.Image(ClusterImage image) ? image : null;
-        String damage = content instanceof StateFile.Content.Damaged(String what) ? "the cluster state " + cache.path() + " is damaged (" + what + ")" : null;
-        if (damage != null) log.atWarn().addKeyValue("reason", damage).log("the cache of the cluster's metadata is made anew from its owners");
+        String damage = content instanceof StateFile.Content.Damaged(String what) ? "the cluster state " + cache.path() + " is corrupt (" + what + ")" : null;
+        if (damage != null) log.atWarn().addKeyValue("reason", damage).log("metadata cache is corrupt; rebuilding it from the metadata owners");
         String known = cached == null ? null : cached.clusterId();
         Told last = null;
         while (true) {
@@ -74,54 +76,54 @@ public final class Owners {
             last = now;
             switch (formation) {
                 case Formation.Follow(String clusterId, var owners) -> {
-                    if (isNews) log.atInfo().addKeyValue("cluster", clusterId).addKeyValue("owners", owners).log("following the owners of the cluster's metadata");
+                    if (isNews) log.atInfo().addKeyValue("cluster", clusterId).addKeyValue("owners", owners).log("following the metadata owners");
                     if (cached != null) requireAllOf(cached, owners, survey, cache, deadline);
                     FollowedImage first = cached == null ? read(owners, deadline) : new FollowedImage(0, cached);
                     if (first != null) return follow(owners, own(first), cache);
                 }
-                case Formation.Form _, Formation.Seed _ when damage != null -> throw new ConfigException(damage + ", so there was a cluster, and no configured node"
-                        + " keeps its metadata: bring its owners back; or remove the file to form a new cluster on empty nodes");
+                case Formation.Form _, Formation.Seed _ when damage != null -> throw new ConfigException(damage + ". The file shows that a cluster existed, but no configured node"
+                        + " stores its metadata: bring the metadata owners back, or delete the file to form a new cluster on empty nodes");
                 case Formation.Form _ when cluster.isNone() -> {
                     if (isDecided || deadline.passed()) {
-                        throw new ConfigException("no cluster was found: " + wanted + " keep no metadata. Name the owners of one that exists in --metadata-owners;"
+                        throw new ConfigException("no cluster was found: " + wanted + " store no metadata. Set --metadata-owners to the owners of an existing cluster;"
                                 + " a new cluster can only be formed with --cluster-config FILE, which lists its shard groups");
                     }
                 }
-                // Whoever has a configuration goes on with it.
+                // A coordinator that has a configuration will complete the formation.
                 case Formation.Seed _ when cluster.isNone() -> {}
                 case Formation.Form(UUID group, var owners) -> form(group, members(owners, survey.heard()), owners, owners, deadline);
                 case Formation.Seed(UUID group, var owners, var there, var missing) -> form(group, owners, there, missing, deadline);
                 case Formation.Wait(var unheard) -> {
                     if (cached != null) {
-                        log.atWarn().addKeyValue("unheard", survey.why(unheard)).log("no owner of the cluster's metadata was heard: reads and writes go on by what was known last");
+                        log.atWarn().addKeyValue("unheard", survey.why(unheard)).log("no metadata owner responded; serving reads and writes from the cached metadata");
                         return follow(wanted, new FollowedImage(0, cached), cache);
                     }
                     String waiting = damage != null ? damage + ", and" : cluster.isNone() ? "no cluster was found, and" : "a new cluster cannot be formed, because";
-                    if (isNews) log.atWarn().addKeyValue("unheard", survey.why(unheard)).log("waiting for every configured node to be heard");
+                    if (isNews) log.atWarn().addKeyValue("unheard", survey.why(unheard)).log("waiting for all configured nodes to respond");
                     if (deadline.passed()) {
-                        throw new ConfigException(waiting + " not every configured node was heard: " + survey.why(unheard) + "; mend that, or correct "
+                        throw new ConfigException(waiting + " some configured nodes did not respond: " + survey.why(unheard) + "; make them reachable, or correct "
                                 + (cluster.isNone() ? "--metadata-owners" : "--cluster-config"));
                     }
                 }
                 case Formation.Refuse(String reason) -> {
-                    // Looked at twice: another coordinator may have formed the cluster between one node's word and the next one's.
+                    // Fail only after two identical decisions, because another coordinator may have formed the cluster during the survey.
                     if (isDecided || deadline.passed()) throw new ConfigException(reason);
                 }
             }
-            if (deadline.passed()) throw new ConfigException("the owners of the cluster's metadata did not get ready in time: " + survey.told()
-                    + "; a majority of them must run and reach each other. Where their disks are lost for good, the cache of a coordinator helps: " + MetadataRecovery.COMMAND);
+            if (deadline.passed()) throw new ConfigException("the metadata owners did not become ready in time: " + survey.told()
+                    + "; a majority of them must be running and able to reach each other. If their data is permanently lost, recover from a coordinator's cache with " + MetadataRecovery.COMMAND);
             sleep();
         }
     }
 
-    /** A cluster none of whose members stands in this coordinator's file is another one, with which it shares an owner by mistake. */
+    /** Rejects a cluster that has no member in this coordinator's configuration. It is a different cluster that shares an owner by mistake. */
     private FollowedImage own(FollowedImage found) {
         String foreign = cluster.isNone() ? null : FormationPolicy.foreign(found.image(), cluster);
         if (foreign != null) throw new ConfigException(foreign);
         return found;
     }
 
-    /** Any owner may lag behind the cache, but not a majority. While none can be asked the cache counts. */
+    /** Fails if the owners' metadata is older than the cache. One owner may lag, but a quorum may not. If no quorum responds, the cache is trusted. */
     private void requireAllOf(ClusterImage cached, List<NodeAddress> owners, Survey survey, StateFile cache, Deadline deadline) {
         for (NodeAddress owner : owners) {
             OwnerState state = survey.heard().get(owner);
@@ -146,7 +148,7 @@ public final class Owners {
                 OwnerClient.Held held = clients.apply(owner).read(deadline.atMost(ASK));
                 if (held.image() != null) return new FollowedImage(held.position(), held.image());
             } catch (LynseException next) {
-                log.atInfo().addKeyValue("owner", owner).addKeyValue("reason", next.error().message()).log("the cluster's metadata cannot be read there");
+                log.atInfo().addKeyValue("owner", owner).addKeyValue("reason", next.error().message()).log("failed to read the cluster metadata from an owner");
             }
         }
         return null;
@@ -161,12 +163,11 @@ public final class Owners {
     }
 
     /**
-     * What fails is tried again with the next look at the nodes: each step is the same whoever takes it how often. Above all each owner is told
-     * the same members: with different ones there could be two majorities.
+     * Forms the Raft group and proposes the initial image. Every step is idempotent, and the next round retries a failure. All owners must receive the same membership, or two quorums could form.
      *
-     * @param members of the group, heard or not
-     * @param heard   those that answered
-     * @param missing those of them that are to be told
+     * @param members the full membership, including unresponsive owners
+     * @param heard the owners that responded
+     * @param missing the responding owners that have not joined yet
      */
     private void form(UUID group, List<OwnerState.Owner> members, List<NodeAddress> heard, List<NodeAddress> missing, Deadline deadline) {
         try {
@@ -175,7 +176,7 @@ public final class Owners {
             clients.apply(heard.getFirst()).form(id, cluster.firstImage(UUID.randomUUID().toString()), deadline.atMost(ASK));
             log.atInfo().addKeyValue("owners", members).log("cluster formed");
         } catch (LynseException again) {
-            log.atInfo().addKeyValue("reason", again.error().message()).log("the cluster's metadata is being formed");
+            log.atInfo().addKeyValue("reason", again.error().message()).log("cluster formation is not complete yet; will retry");
         }
     }
 

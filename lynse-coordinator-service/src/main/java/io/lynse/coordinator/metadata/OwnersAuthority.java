@@ -26,10 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Metadata that a Raft group of shard nodes decides. One thread follows their log, any owner's; another keeps the local cache up with
- * the image. Proposals and confirmed reads go to whichever owner answers.
- */
+/** Accesses the metadata in the owners' Raft group. One thread follows the log of any owner, and another keeps the cache file up to date. Proposals and confirmed reads go to any owner that responds. */
 public final class OwnersAuthority implements MetadataAuthority {
 
     private static final Logger log = LoggerFactory.getLogger(OwnersAuthority.class);
@@ -37,19 +34,19 @@ public final class OwnersAuthority implements MetadataAuthority {
     private static final Duration SILENCE = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** After the first round of the owners in vain, and doubled up to the usual pause: an election is soon over, and a promotion may wait for it. */
+    /** The first backoff after all owners have failed. It doubles up to {@link #PAUSE}. It starts small because an election is short and may be delaying a promotion. */
     private static final Duration ELECTION = Duration.ofMillis(20);
 
-    /** The cache is written for a fifth of the time at most. */
+    /** After each cache write, sleep this many times its duration, so that writing takes at most a fifth of the time. */
     private static final int CACHE_REST = 4;
 
-    /** By how much the watch may be behind what was decided before it is asked for. */
+    /** How long a proposal waits for the watch to deliver its change before it reads the image instead. */
     private static final Duration LAG = Duration.ofSeconds(1);
 
-    /** Of one attempt at one owner: another one is asked while there is still time. */
+    /** The timeout of one call to one owner, which leaves time to try another. */
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
 
-    /** How long nothing is decided while no majority of the owners is heard, before whoever asked is told. */
+    /** How long a request waits for a quorum before it fails. */
     private static final Duration PATIENCE = Duration.ofMillis(2500);
 
     private final Set<NodeAddress> nodes;
@@ -62,16 +59,18 @@ public final class OwnersAuthority implements MetadataAuthority {
     private final OwnersWatch owners;
     private final Rollback rollback;
     private volatile FollowedImage followed;
-    private volatile long cachedEpoch = -1; // of the image in the cache; -1: none that this process wrote
+    private volatile long cachedEpoch = -1; // meta epoch of the cached image; -1 until this process has written one
     private volatile boolean closed;
     private final List<Thread> threads;
 
     /**
-     * @param known    the owners, as far as they are known
-     * @param nodes    among whom, and among all members of the image, they are looked for when none of those answers
-     * @param first    the image to begin with
-     * @param proposer 16 bytes, drawn at each start
-     * @param cache    taken over, and closed with this
+     * Starts following the owners.
+     *
+     * @param known the known owners
+     * @param nodes the nodes to search, along with all members in the image, if no known owner responds
+     * @param first the initial image
+     * @param proposer 16 random bytes that identify this process
+     * @param cache the cache file, which is closed with this object
      */
     OwnersAuthority(
             List<NodeAddress> known, Collection<NodeAddress> nodes, FollowedImage first, byte[] proposer, Function<NodeAddress, OwnerClient> clients,
@@ -92,7 +91,7 @@ public final class OwnersAuthority implements MetadataAuthority {
         this.threads = List.of(Thread.ofVirtual().name("metadata-watch").start(this::follow), Thread.ofVirtual().name("metadata-cache").start(this::keepCache));
     }
 
-    /** Members that were added since the start may be made owners, too, and a configuration need not name any. */
+    /** Returns all nodes that could be owners. That includes members added since startup, and the configuration may list none. */
     private Set<NodeAddress> nodes() {
         var all = new LinkedHashSet<>(nodes);
         for (ShardGroupImage group : image().groups().values()) {
@@ -112,7 +111,7 @@ public final class OwnersAuthority implements MetadataAuthority {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // images are large, and each change makes another one
+    @SuppressWarnings("ReferenceEquality") // comparing large images is costly, and every change creates a new instance
     public ClusterImage otherThan(ClusterImage known, Deadline deadline) {
         return await(now -> now.image() != known, deadline).image();
     }
@@ -146,7 +145,11 @@ public final class OwnersAuthority implements MetadataAuthority {
         return advance(now -> now.newer(confirmed.position(), confirmed.image())).image();
     }
 
-    /** @param before what was known here when it was asked for */
+    /**
+     * The result of a confirmed read.
+     *
+     * @param before the local image when the read started
+     */
     private record Confirmed(ClusterImage before, long position, ClusterImage image) {}
 
     @Override
@@ -155,7 +158,7 @@ public final class OwnersAuthority implements MetadataAuthority {
         var id = new OwnerClient.ProposalId(proposer, proposals.incrementAndGet());
         OwnerClient.Decided decided = attempts(deadline, (owner, within) -> owner.propose(id, command, within));
         FollowedImage now = await(image -> image.position() >= decided.position(), deadline.atMost(LAG));
-        // Whoever asked must not go on with an image that does not show it.
+        // The caller must get an image that includes its change.
         return new Accepted(decided.records(), now.position() >= decided.position() ? now.image() : confirmedAfter(decided, deadline));
     }
 
@@ -163,7 +166,7 @@ public final class OwnersAuthority implements MetadataAuthority {
         try {
             return confirmed(deadline);
         } catch (LynseException untold) {
-            throw new LynseException(new LynseError.OutcomeUnknown("change " + decided.position() + " of the cluster's metadata was decided, but cannot be read: "
+            throw new LynseException(new LynseError.OutcomeUnknown("change " + decided.position() + " of the cluster metadata was committed, but cannot be read back: "
                     + untold.error().message()), untold);
         }
     }
@@ -173,8 +176,9 @@ public final class OwnersAuthority implements MetadataAuthority {
     }
 
     /**
-     * Owner after owner, until one answers. A refusal is an answer. While no majority is heard nothing is sent: a leader that has lost
-     * its followers would keep a command in its log, and nobody could say what becomes of it.
+     * Tries each owner until one responds. A rejection counts as a response.
+     *
+     * <p>Nothing is sent while there is no quorum. A Raft leader without followers would keep the command in its log, with an unknown outcome.
      */
     private <T> T attempts(Deadline deadline, Attempt<T> attempt) {
         Deadline patience = Deadline.after(PATIENCE);
@@ -202,7 +206,7 @@ public final class OwnersAuthority implements MetadataAuthority {
         }
     }
 
-    /** No attempt goes on beyond the patience that began before it: by then it is known whether a majority is there. */
+    /** Returns the deadline of one attempt. It ends with the quorum wait at the latest, so that the quorum can be checked on time. */
     private static Deadline within(Deadline deadline, Deadline patience) {
         Deadline attempt = deadline.atMost(ATTEMPT);
         return patience.passed() ? attempt : attempt.atMost(Duration.ofNanos(patience.remainingNanos()));
@@ -213,7 +217,7 @@ public final class OwnersAuthority implements MetadataAuthority {
     }
 
     private LynseException undecided(@Nullable LynseError last, boolean unknown) {
-        String reason = owners.health().undecided() + (last == null ? "" : " (the last answer: " + last.message() + ")");
+        String reason = owners.health().undecided() + (last == null ? "" : " (last error: " + last.message() + ")");
         return new LynseException(unknown ? new LynseError.OutcomeUnknown(reason) : new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
     }
 
@@ -225,21 +229,21 @@ public final class OwnersAuthority implements MetadataAuthority {
                     hear(owner);
                 } catch (LynseException failed) {
                     if (closed || rollback.found() != null || !owner.equals(owners.followed())) continue;
-                    log.atInfo().addKeyValue("owner", owner).addKeyValue("reason", failed.error().message()).log("asking another owner of the cluster's metadata");
+                    log.atInfo().addKeyValue("owner", owner).addKeyValue("reason", failed.error().message()).log("metadata watch failed; switching to another owner");
                 } catch (RuntimeException failed) {
-                    // Without this thread the image would be old for ever, and nobody would know.
-                    log.atError().addKeyValue("owner", owner).setCause(failed).log("what an owner of the cluster's metadata told cannot be used");
+                    // This thread must survive, or the image would silently stay stale forever.
+                    log.atError().addKeyValue("owner", owner).setCause(failed).log("cannot apply an update from a metadata owner");
                 }
             }
             owners.follows(null);
-            // Those met next may have begun a new log, where positions mean something else: they tell the whole image first.
+            // The next owners may have a new log with unrelated positions, so request a full image.
             advance(now -> new FollowedImage(0, now.image()));
             if (owners.health().decides()) askWhy();
             pause(PAUSE);
         }
     }
 
-    /** Owners answer, and none of them continues what is known here. One that lags will soon; unless all have lost it. */
+    /** Checks for a rollback when the owners have a quorum but none can continue the local image. A lagging owner catches up soon, unless all owners have lost the changes. */
     private void askWhy() {
         try {
             confirmed(Deadline.after(ATTEMPT));
@@ -248,7 +252,7 @@ public final class OwnersAuthority implements MetadataAuthority {
         }
     }
 
-    /** Until it fails. A confirmed read may overtake it: it is heard on from there then, as it need not tell the whole image again. */
+    /** Watches one owner until the watch fails. If a confirmed read gets ahead of the watch, the watch restarts at the new position, without a full image. */
     private void hear(NodeAddress owner) {
         boolean overtaken = true;
         while (overtaken && !closed) {
@@ -267,13 +271,13 @@ public final class OwnersAuthority implements MetadataAuthority {
 
     private static final class Overtaken extends RuntimeException {
         Overtaken() {
-            super("a confirmed read was faster", null, false, false);
+            super("a confirmed read advanced the image past the watch", null, false, false);
         }
     }
 
-    /** The owner lags behind the local cache, or has left something out. */
+    /** Returns the error for an owner that lags behind the local image or has skipped changes. */
     private static LynseException behind() {
-        return new LynseException(new LynseError.Unavailable("what it tells does not continue what is known", PAUSE));
+        return new LynseException(new LynseError.Unavailable("the owner's update does not continue the local image", PAUSE));
     }
 
     private FollowedImage advance(UnaryOperator<FollowedImage> step) {
@@ -290,7 +294,7 @@ public final class OwnersAuthority implements MetadataAuthority {
         }
     }
 
-    /** Behind the image by some writes of the file: of a large image each costs its time, and every id block that is given out makes another image. */
+    /** Writes the cache file, with throttling. A large image is slow to write, and every id reservation creates a new image. */
     private void keepCache() {
         while (!closed) {
             await(now -> now.image().metaEpoch() > cachedEpoch, Deadline.after(WATCH));
@@ -320,9 +324,9 @@ public final class OwnersAuthority implements MetadataAuthority {
         }
     }
 
-    /** A restart begins with an older image then, and hears the rest. */
+    /** A failed write is not fatal: a restart begins with an older image and catches up. */
     private void tellOfCache(UncheckedIOException failed) {
-        log.atError().addKeyValue("path", cache.path()).setCause(failed).log("the cache of the cluster's metadata cannot be written");
+        log.atError().addKeyValue("path", cache.path()).setCause(failed).log("failed to write the metadata cache");
     }
 
     private void pause(Duration time) {

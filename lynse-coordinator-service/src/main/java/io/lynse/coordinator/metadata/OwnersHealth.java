@@ -16,20 +16,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the owners of the metadata are, as this coordinator heard them last.
+ * The health of the metadata owners, as last seen by this coordinator.
  *
- * @param owners   as committed; as they were known before while none of them was heard
- * @param followed whose word the image here is built from; null: nobody's at the moment
- * @param rollback why nobody's can be, and what to do; null: they have forgotten nothing
+ * @param owners the committed membership, or the previously known one if no owner responded
+ * @param followed the owner that the image is being followed from, or null if there is none
+ * @param rollback a description of a detected rollback and its remedy, or null if there is none
  */
 public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @Nullable String rollback) {
 
     /**
-     * @param node     null: unknown
-     * @param role     leader, follower, candidate or listener; empty: it was not heard, or is no owner any more
-     * @param position in the owners' log up to which its image is built
-     * @param error    why it does not count; null: it counts
-     * @param lost     whether what it kept is gone, so that no start of it helps
+     * The status of one owner.
+     *
+     * @param node the node id, or null if unknown
+     * @param role leader, follower, candidate or listener; empty if the node did not respond or is no longer an owner
+     * @param position the log position that its image reflects
+     * @param error why the owner is unhealthy, or null if it is healthy
+     * @param lost whether its metadata is gone, so that a restart would not help
      */
     public record Owner(NodeAddress address, @Nullable NodeId node, RaftRole role, long position, long metaEpoch, @Nullable String error, boolean lost) {
         public boolean healthy() {
@@ -38,7 +40,7 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
 
         private String told() {
             if (error == null) return address + " is " + role;
-            return error.startsWith(address.uri()) ? error : address + ": " + error; // a call's error names whom it was for
+            return error.startsWith(address.uri()) ? error : address + ": " + error; // a call's error already names the node
         }
     }
 
@@ -50,7 +52,7 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
         this(owners, followed, null);
     }
 
-    /** In any order: Raft's is not that of cluster.json. */
+    /** Compares the owners as sets, because Raft's order differs from that of cluster.json. */
     boolean hasOwnersOf(OwnersHealth other) {
         return Set.copyOf(addresses()).equals(Set.copyOf(other.addresses()));
     }
@@ -60,9 +62,11 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
     }
 
     /**
-     * @param known     the owners as they were known before
-     * @param nodes     who may be behind an owner's address
-     * @param followed  null: nobody
+     * Derives the health from a survey.
+     *
+     * @param known the previously known owners
+     * @param nodes the candidates for resolving an owner's gRPC address
+     * @param followed the owner being followed, or null
      */
     static OwnersHealth of(Survey survey, List<NodeAddress> known, Collection<NodeAddress> nodes, String clusterId, @Nullable NodeAddress followed) {
         Optional<OwnerState> newest = survey.heard().values().stream()
@@ -80,32 +84,32 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
 
     private static NodeAddress address(OwnerState.Owner owner, Collection<NodeAddress> nodes) {
         return nodes.stream().filter(node -> owner.address().equals(node.grpcAddress())).findFirst()
-                .orElseGet(() -> NodeAddress.ofGrpc(owner.address(), nodes.stream().anyMatch(NodeAddress::secure))); // all of a cluster are, or none
+                .orElseGet(() -> NodeAddress.ofGrpc(owner.address(), nodes.stream().anyMatch(NodeAddress::secure))); // all nodes use TLS, or none
     }
 
     private static Owner owner(NodeAddress address, @Nullable NodeId node, Survey survey, String clusterId) {
         OwnerState state = survey.heard().get(address);
-        if (state == null) return new Owner(address, node, RaftRole.NONE, 0, 0, survey.silence().getOrDefault(address, "not asked yet"), false);
+        if (state == null) return new Owner(address, node, RaftRole.NONE, 0, 0, survey.silence().getOrDefault(address, "not queried yet"), false);
         NodeId owner = node == null ? state.node() : node;
-        // Its disk may be at another node's address.
+        // The owner's data directory may have moved to another node's address.
         boolean lost = survey.heard().values().stream().noneMatch(met -> met != null && met.node().equals(owner) && met.group() != null);
         return new Owner(address, owner, state.role(), state.applied(), state.metaEpoch(), error(state, node, clusterId), lost);
     }
 
     private static @Nullable String error(OwnerState state, @Nullable NodeId node, String clusterId) {
-        if (node != null && !state.node().equals(node)) return "another disk is there, that of node " + state.node();
-        if (state.group() == null) return "it keeps no metadata";
-        if (state.clusterId() == null) return "it does not know yet what its group holds";
-        if (!state.clusterId().equals(clusterId)) return "it keeps the metadata of cluster " + state.clusterId();
-        if (state.closed()) return "Raft has ended there: restart it";
-        return state.leader() == null ? "it hears no leader" : null;
+        if (node != null && !state.node().equals(node)) return "a different data directory is at this address, with node id " + state.node();
+        if (state.group() == null) return "the node stores no metadata";
+        if (state.clusterId() == null) return "the node has not loaded the metadata yet";
+        if (!state.clusterId().equals(clusterId)) return "the node stores the metadata of cluster " + state.clusterId();
+        if (state.closed()) return "Raft has stopped on this node; restart it";
+        return state.leader() == null ? "the node has no Raft leader" : null;
     }
 
     public List<NodeAddress> addresses() {
         return owners.stream().map(Owner::address).toList();
     }
 
-    /** Whom to ask first: who answered last, and of these the one that is followed. One that hangs would hold up whoever asks for as long as it may. */
+    /** Returns the owners in the order to call them: healthy ones first, starting with the followed one. A hung owner would delay the caller for a full timeout. */
     List<NodeAddress> inOrder() {
         return owners.stream()
                 .sorted(Comparator.comparing(Owner::healthy).reversed().thenComparing(owner -> !owner.address().equals(followed)))
@@ -124,43 +128,40 @@ public record OwnersHealth(List<Owner> owners, @Nullable NodeAddress followed, @
         return owners.size() / 2 + 1;
     }
 
-    /**
-     * Whether they can decide now. One that hears a leader is enough to know it, also while the others are out of this coordinator's
-     * reach: a leader without a majority gives up, and its followers turn away from it, both within a second.
-     */
+    /** Returns whether the owners have a quorum. One owner that has a leader proves it, even if this coordinator cannot reach the others. Without a majority, the leader steps down and its followers time out within a second. */
     public boolean decides() {
         return owners.stream().anyMatch(Owner::healthy);
     }
 
-    /** Whether those that have a copy yet are too few, so that starting the others does not help. */
+    /** Returns whether too few owners still have their data, so that starting the others would not restore a quorum. */
     private boolean hasLostMajority() {
         return owners.stream().filter(owner -> !owner.lost()).count() < quorum();
     }
 
-    /** What is wrong with them together, or would be after one more loss; in words for an operator. */
+    /** Returns the problems of the Raft group as a whole, for operators. A single owner counts as a problem. */
     public List<Problem> troubles() {
         if (!decides()) {
-            return List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "the cluster's metadata cannot change: no majority of its owners is heard (" + quorum() + " of " + owners.size() + " are needed);"
-                    + " failover waits for them"));
+            return List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "the cluster metadata cannot be changed: the metadata owners have no quorum (" + quorum() + " of " + owners.size() + " are required);"
+                    + " failover is blocked until they do"));
         }
         var troubles = new ArrayList<Problem>();
         if (rollback != null) troubles.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, rollback));
-        if (!replicated()) troubles.add(new Problem(ProblemCode.METADATA_NOT_REPLICATED, "the cluster's metadata is kept by " + owners.getFirst().address() + " alone: its loss stops failover; three owners would bear it"));
+        if (!replicated()) troubles.add(new Problem(ProblemCode.METADATA_NOT_REPLICATED, "the only metadata owner is " + owners.getFirst().address() + ": failover is impossible while it is down; configure three owners"));
         return troubles;
     }
 
-    /** Why nobody can tell whether the image here is the newest; empty: it is followed. */
+    /** Returns why the local image may be stale, or empty if there is a quorum. */
     public Optional<String> whyImageMayBeOld() {
         if (owners.isEmpty() || decides()) return Optional.empty();
-        return Optional.of("no majority of the owners of the cluster's metadata is heard, so what is known here may be old");
+        return Optional.of("the metadata owners have no quorum, so this coordinator's metadata may be stale");
     }
 
-    /** Why nothing was decided: who is heard, what goes on, what to do. */
+    /** Returns the message for a missing quorum, with each owner's state, the impact and the remedy. */
     String undecided() {
         var told = new ArrayList<String>();
         for (Owner owner : owners) told.add(owner.told());
-        return "the owners of the cluster's metadata cannot decide (" + String.join("; ", told) + "). Reads and writes of the collections known here go on;"
-                + " databases, collections and primaries cannot change until a majority, " + quorum() + " of " + owners.size() + " owners, run and reach each other"
-                + (hasLostMajority() ? ". " + MetadataRecovery.AFTER_LOST_MAJORITY : ": start those that are missing");
+        return "the metadata owners have no quorum (" + String.join("; ", told) + "). Reads and writes of known collections continue;"
+                + " databases, collections and primaries cannot be changed until " + quorum() + " of " + owners.size() + " owners are running and can reach each other"
+                + (hasLostMajority() ? ". " + MetadataRecovery.AFTER_LOST_MAJORITY : ": start the missing owners");
     }
 }

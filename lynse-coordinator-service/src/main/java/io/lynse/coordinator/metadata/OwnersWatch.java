@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows who the owners of the metadata are and how they are: it asks them once a second, and more often while they cannot decide, for a promotion may wait for
- * the leader that they choose. When none of them answers it asks the other nodes.
+ * Tracks the membership and health of the metadata owners.
+ *
+ * <p>It polls them once per second, and more often while they have no quorum, because a promotion may be waiting for their election. If no known owner is healthy, it queries all other nodes too.
  */
 final class OwnersWatch implements AutoCloseable {
 
@@ -34,8 +35,10 @@ final class OwnersWatch implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param owners as far as they are known; they count until the first look
-     * @param nodes  everybody who may be an owner now
+     * Starts polling.
+     *
+     * @param owners the known owners, which are assumed healthy until the first poll
+     * @param nodes supplies every node that could be an owner
      */
     OwnersWatch(String clusterId, List<NodeAddress> owners, Supplier<Set<NodeAddress>> nodes, Function<NodeAddress, OwnerClient> clients) {
         this.clusterId = clusterId;
@@ -49,7 +52,7 @@ final class OwnersWatch implements AutoCloseable {
         return new OwnersHealth(health.owners(), followed);
     }
 
-    /** Whose word is followed now; null: nobody's. */
+    /** Records the owner that is being followed, or null if there is none. */
     void follows(@Nullable NodeAddress owner) {
         followed = owner;
     }
@@ -58,7 +61,7 @@ final class OwnersWatch implements AutoCloseable {
         return followed;
     }
 
-    /** An owner did not answer: the next look comes at once. */
+    /** Triggers an immediate poll, because a call to an owner failed. */
     void suspect() {
         LockSupport.unpark(thread);
     }
@@ -68,7 +71,7 @@ final class OwnersWatch implements AutoCloseable {
             try {
                 look();
             } catch (RuntimeException bug) {
-                log.atError().setCause(bug).log("looking after the owners of the cluster's metadata failed in an unforeseen way");
+                log.atError().setCause(bug).log("unexpected error in metadata quorum monitor");
             }
             LockSupport.parkNanos(this, (health.decides() ? LOOK : LOOK_UNDECIDED).toNanos());
         }
@@ -80,7 +83,7 @@ final class OwnersWatch implements AutoCloseable {
         Survey survey = Survey.of(before.addresses(), clients, ANSWER);
         OwnersHealth now = OwnersHealth.of(survey, before.addresses(), candidates, clusterId, null);
         if (!now.decides()) {
-            health = now; // whoever waits for an answer of theirs need not wait for the rest
+            health = now; // publish now, so that waiting requests need not wait for the wider search
             var all = new LinkedHashSet<>(before.addresses());
             all.addAll(candidates);
             now = OwnersHealth.of(Survey.of(all, clients, ANSWER), before.addresses(), candidates, clusterId, null);
@@ -91,13 +94,13 @@ final class OwnersWatch implements AutoCloseable {
     }
 
     private static void tell(OwnersHealth before, OwnersHealth now) {
-        if (!now.hasOwnersOf(before)) log.atWarn().addKeyValue("owners", now.addresses()).log("the owners of the cluster's metadata are others now");
-        if (before.decides() && !now.decides()) log.atError().addKeyValue("reason", now.undecided()).log("the cluster's metadata cannot change");
-        if (!before.decides() && now.decides()) log.atInfo().addKeyValue("owners", now.addresses()).log("the cluster's metadata can change again");
+        if (!now.hasOwnersOf(before)) log.atWarn().addKeyValue("owners", now.addresses()).log("metadata owners changed");
+        if (before.decides() && !now.decides()) log.atError().addKeyValue("reason", now.undecided()).log("metadata quorum lost");
+        if (!before.decides() && now.decides()) log.atInfo().addKeyValue("owners", now.addresses()).log("metadata quorum restored");
         for (OwnersHealth.Owner owner : now.owners()) {
             boolean wasHealthy = before.owners().stream().noneMatch(known -> known.address().equals(owner.address()) && !known.healthy());
-            if (wasHealthy && !owner.healthy()) log.atWarn().addKeyValue("owner", owner.address()).addKeyValue("reason", owner.error()).log("an owner of the cluster's metadata is missing");
-            if (!wasHealthy && owner.healthy()) log.atInfo().addKeyValue("owner", owner.address()).log("an owner of the cluster's metadata is back");
+            if (wasHealthy && !owner.healthy()) log.atWarn().addKeyValue("owner", owner.address()).addKeyValue("reason", owner.error()).log("metadata owner is unhealthy");
+            if (!wasHealthy && owner.healthy()) log.atInfo().addKeyValue("owner", owner.address()).log("metadata owner is healthy again");
         }
     }
 

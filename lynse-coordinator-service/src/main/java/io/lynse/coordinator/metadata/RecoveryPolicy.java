@@ -16,17 +16,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the metadata may be formed anew from a coordinator's cache. Only where nobody can still have it, and where the cache is older
- * neither than a promotion, for the primary that it names would then lack acknowledged writes, nor than a collection that somebody holds, for
- * that would be taken for a dropped one.
+ * Decides whether the metadata may be recreated from a coordinator's cache. All of these must hold:
+ *
+ * <ul>
+ * <li>No node can still have the metadata.
+ * <li>The cache includes every promotion. Otherwise it would name a primary that lacks acknowledged writes.
+ * <li>The cache includes every stored collection. Otherwise such a collection would be treated as dropped.
+ * </ul>
  */
 final class RecoveryPolicy {
 
     private RecoveryPolicy() {}
 
     /**
-     * What one node said; null: it was not heard, or not as a member of a group.
-     * @param refusal why it tells this coordinator nothing; null: it does, or was not heard
+     * The response of one node.
+     *
+     * @param owner its owner state, or null if it did not respond
+     * @param member its member state, or null if it did not respond as a member of a shard group
+     * @param refusal why it rejected this coordinator, or null if it did not
      */
     record Word(@Nullable OwnerState owner, @Nullable Member member, @Nullable String refusal) {
         Word(@Nullable OwnerState owner, @Nullable Member member) {
@@ -34,14 +41,20 @@ final class RecoveryPolicy {
         }
     }
 
-    /** @param seen the highest primary epoch that it has seen @param largestCollectionId that it holds; 0: none */
+    /**
+     * The state of a shard group member.
+     *
+     * @param seen the highest epoch that it has seen
+     * @param largestCollectionId the highest collection id that it stores, or 0 if it has none
+     */
     record Member(Epoch seen, long largestCollectionId) {}
 
     /**
-     * @param problems none: go on
-     * @param group    id of the group to form; whoever recovers this cache on these disks comes to the same, and a later recovery to another,
-     *     because the metadata epoch jumps with each
-     * @param joining  owners that do not know the group yet
+     * The recovery plan.
+     *
+     * @param problems the reasons not to recover; empty if recovery may proceed
+     * @param group the id of the Raft group to form. It is the same for every attempt with this cache and these nodes. A later recovery gets a different id, because each recovery increases the meta epoch.
+     * @param joining the owners that have not joined the group yet
      */
     record Plan(List<String> problems, UUID group, List<OwnerState.Owner> owners, List<NodeAddress> joining) {
         Plan {
@@ -52,8 +65,10 @@ final class RecoveryPolicy {
     }
 
     /**
-     * @param wanted who are to keep it
-     * @param words  of every node of the configuration and of the cache
+     * Makes the plan.
+     *
+     * @param wanted the new metadata owners
+     * @param words the response of every node in the configuration or the cache
      */
     static Plan decide(ClusterImage cached, List<NodeAddress> wanted, Map<NodeAddress, Word> words) {
         var problems = new ArrayList<String>();
@@ -74,15 +89,15 @@ final class RecoveryPolicy {
             if (word.refusal() != null) {
                 problems.add(address + ": " + word.refusal());
             } else if (state == null) {
-                problems.add(address + " was not heard: it may still keep the metadata. Start it; where its machine is gone for good, start an empty node at this address");
+                problems.add(address + " did not respond and may still store the metadata. Start it or, if its machine is permanently lost, start an empty node at this address");
             } else if (state.group() == null) {
                 if (wanted.contains(address)) joining.add(address);
             } else if (!state.group().equals(group)) {
-                problems.add(address + " still keeps metadata, of " + (state.clusterId() == null ? "an unknown cluster" : "cluster " + state.clusterId())
-                        + ": start a majority of its owners; or, if they are lost for good or were put back to an older state, stop this node, move the folder"
-                        + " metadata in its --data-dir away, and start it again");
+                problems.add(address + " still stores the metadata of " + (state.clusterId() == null ? "an unknown cluster" : "cluster " + state.clusterId())
+                        + ": start a majority of that cluster's owners; or, if they are permanently lost or were restored to an older state, stop this node, move the"
+                        + " metadata directory out of its --data-dir, and start it again");
             } else if (state.clusterId() != null) {
-                problems.add(address + " keeps the metadata, recovered from this cache: it is there already, start the coordinator without recovering");
+                problems.add(address + " already stores the metadata that was recovered from this cache: recovery is complete, so start the coordinator");
             }
         });
         for (ShardGroupImage shards : cached.groups().values()) {
@@ -90,15 +105,15 @@ final class RecoveryPolicy {
                 Word word = words.get(NodeAddress.parse(member.uri()));
                 Member said = word == null ? null : word.member();
                 if (said == null) {
-                    problems.add(member.uri() + " did not say what it has seen of shard group " + shards.id());
+                    problems.add(member.uri() + " did not report its state in shard group " + shards.id());
                     continue;
                 }
                 if (said.seen().value() > shards.epoch().value()) {
-                    problems.add(member.uri() + " has seen epoch " + said.seen() + " of shard group " + shards.id() + ", the cache has " + shards.epoch()
-                            + ": it is older than a promotion. Use the cache of another coordinator");
+                    problems.add(member.uri() + " has seen epoch " + said.seen() + " of shard group " + shards.id() + ", but the cache has epoch " + shards.epoch()
+                            + ": the cache predates a promotion. Use the cache of another coordinator");
                 }
                 if (said.largestCollectionId() >= cached.nextCollectionId()) {
-                    problems.add(member.uri() + " holds collection " + said.largestCollectionId() + ", of which the cache does not know: it is older than that"
+                    problems.add(member.uri() + " has collection " + said.largestCollectionId() + ", which is not in the cache: the cache predates that"
                             + " collection. Use the cache of another coordinator");
                 }
             }

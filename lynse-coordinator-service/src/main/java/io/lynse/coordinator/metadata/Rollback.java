@@ -10,10 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Notices owners that have forgotten what they had decided: their disks were put back to an older state. Followed, they would give out the same
- * collection ids and epochs once more, for other things. Safe for use by several threads.
- */
+/** Detects that the owners have lost committed changes, because their data was restored to an older state. Following them would reuse collection ids and epochs. Thread-safe. */
 final class Rollback {
 
     private static final Logger log = LoggerFactory.getLogger(Rollback.class);
@@ -22,46 +19,60 @@ final class Rollback {
     private final Path cache;
     private volatile @Nullable String found;
 
-    /** @param cache named to whoever has to mend it */
+    /**
+     * Creates the detector.
+     *
+     * @param cache the path of the cache file, for the error message
+     */
     Rollback(Path cache) {
         this.cache = cache;
     }
 
     /**
-     * @param known     decided, and known here before the owners were asked
-     * @param confirmed what a majority of them answered
-     * @return what has happened and what to do; empty: they know all of it
+     * Compares the local image with a confirmed one.
+     *
+     * @param known the local image from before the read
+     * @param confirmed the image that a quorum confirmed
+     * @return a description of the rollback and its remedy, or empty if there is none
      */
     static Optional<String> between(ClusterImage known, ClusterImage confirmed, Path cache) {
         if (confirmed.metaEpoch() >= known.metaEpoch()) return Optional.empty();
-        return Optional.of("the owners of the metadata of cluster " + known.clusterId() + " are back at version " + confirmed.metaEpoch() + ", while version "
-                + known.metaEpoch() + " is known here: their disks were put back to an older state. Put back newer ones; or stop the coordinators and form the"
-                + " metadata anew from the cache of this one, " + cache + ": " + MetadataRecovery.COMMAND + ", which says what is in its way");
+        return Optional.of("the metadata owners of cluster " + known.clusterId() + " are at version " + confirmed.metaEpoch() + ", but this coordinator has seen version "
+                + known.metaEpoch() + ": their data was restored to an older state. Restore newer data directories; or stop the coordinators and recreate the"
+                + " metadata from this coordinator's cache " + cache + " with " + MetadataRecovery.COMMAND + ", which lists any unmet preconditions");
     }
 
-    /** Parameters as above. @throws LynseException Unavailable if they have */
+    /**
+     * Updates the rollback state. The parameters are those of {@link #between}.
+     *
+     * @throws LynseException Unavailable if the owners were rolled back
+     */
     void check(ClusterImage known, ClusterImage confirmed) {
         String now = between(known, confirmed, cache).orElse(null);
         if (now == null) {
             over();
             return;
         }
-        if (found == null) log.atError().addKeyValue("reason", now).log("the cluster's metadata has lost changes");
+        if (found == null) log.atError().addKeyValue("reason", now).log("metadata rollback detected: the owners have lost committed changes");
         found = now;
         refuse();
     }
 
-    /** Nothing is asked of such owners: what they decide contradicts what is known here. @throws LynseException Unavailable, after {@link #check} has */
+    /**
+     * Blocks proposals to rolled-back owners, whose decisions would contradict the local image.
+     *
+     * @throws LynseException Unavailable if {@link #check} has detected a rollback
+     */
     void refuse() {
         String reason = found;
         if (reason != null) throw new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
     }
 
-    /** They know all of it. */
+    /** Clears the rollback state, because the owners have all known changes again. */
     void over() {
         if (found == null) return;
         found = null;
-        log.atInfo().log("the cluster's metadata has all changes again");
+        log.atInfo().log("metadata rollback resolved");
     }
 
     @Nullable String found() {

@@ -29,22 +29,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's image as a JSON document (wire contract 8.3), as it lies on disk and as {@code /cluster_info} shows it. Beyond the
- * contract's keys: {@code cluster_id}, {@code next_collection_id}; per group {@code primary_node_id}, {@code version}, {@code floor_lsn}, per replica
- * {@code node_id}; per collection {@code collection_id}, {@code index_parameters}. Maps are sorted by key.
+ * Converts the cluster image to and from the JSON document in the cache file and in {@code /cluster_info}. Maps are sorted by key.
+ *
+ * <p>In addition to LynseDB's keys, the document has {@code cluster_id} and {@code next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and {@code index_parameters}.
  */
 public final class StateDocument {
 
     public static final String FORMAT = "lynsedb-cluster-state";
     private static final int VERSION = 1;
-    private static final int CHUNK_SIZE = 100_000; // of the original's storage; means nothing here, but clients read it
+    private static final int CHUNK_SIZE = 100_000; // a LynseDB storage setting; unused here, but clients read it
 
     private StateDocument() {}
 
     /**
-     * As it lies on disk: a name for each bucket of each collection would make most of it. A table has its groups ({@code bucket_groups}), and
-     * where the buckets do not follow them in turn, {@code bucket_numbers}: for each bucket a place among the groups, two bytes, big-endian, all
-     * in base64.
+     * Returns the on-disk form, which avoids storing a group name for every bucket.
+     *
+     * <p>Each routing table lists its groups in {@code bucket_groups}. Unless the buckets are assigned round-robin, {@code bucket_numbers} holds each bucket's index into that list as two big-endian bytes, all encoded in base64.
      */
     static Map<String, @Nullable Object> compact(ClusterImage image) {
         Map<String, @Nullable Object> document = of(image, false);
@@ -66,7 +66,11 @@ public final class StateDocument {
         return Base64.getEncoder().encodeToString(bytes.array());
     }
 
-    /** @param withTables whether collections show the group of every bucket */
+    /**
+     * Returns the document for an image.
+     *
+     * @param withTables whether to include the group of every bucket of each collection
+     */
     public static Map<String, @Nullable Object> of(ClusterImage image, boolean withTables) {
         var document = new TreeMap<String, @Nullable Object>();
         document.put("format", FORMAT);
@@ -85,7 +89,7 @@ public final class StateDocument {
         return document;
     }
 
-    /** One collection, as its configuration shows it too. */
+    /** Returns the JSON for one collection. */
     public static Map<String, @Nullable Object> collection(CollectionImage collection, boolean withTable) {
         var out = new TreeMap<String, @Nullable Object>();
         out.put("collection_id", collection.id().value());
@@ -98,13 +102,13 @@ public final class StateDocument {
         out.put("index_parameters", collection.indexParameters());
         out.put("next_id", collection.nextId());
         out.put("bucket_count", collection.table().bucketCount());
-        // Every integer routes alike here: there is nothing to lock in.
+        // All integer ids are routed the same way, so there is no routing mode to record.
         out.put("integer_id_routing", null);
         if (withTable) out.put("bucket_to_group", collection.table().names());
         return out;
     }
 
-    /** One group with its members. */
+    /** Returns the JSON for one group and its members. */
     public static Map<String, @Nullable Object> group(ShardGroupImage group, Durability durability) {
         var out = new TreeMap<String, @Nullable Object>();
         out.put("name", group.id().value());
@@ -130,17 +134,21 @@ public final class StateDocument {
         return node == null ? null : node.value();
     }
 
-    /** @throws IllegalArgumentException naming the key that is missing or wrong */
+    /**
+     * Parses a document.
+     *
+     * @throws IllegalArgumentException with the key that is missing or invalid
+     */
     public static ClusterImage image(Json document) {
         document.requireObject();
         String format = document.get("format").text();
         if (!FORMAT.equals(format)) throw new IllegalArgumentException("format: expected \"" + FORMAT + "\", got " + format);
         int version = document.get("version").required("expected " + VERSION).integer(0);
-        if (version != VERSION) throw new IllegalArgumentException("version: expected " + VERSION + ", got " + version + ": written by another release");
+        if (version != VERSION) throw new IllegalArgumentException("version: expected " + VERSION + ", got " + version + ": the file was written by another release");
         var groups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         for (Json entry : document.get("shard_groups").required("expected a list").elements()) {
             ShardGroupImage group = group(entry);
-            if (groups.put(group.id(), group) != null) throw entry.wrong("a second shard group " + group.id());
+            if (groups.put(group.id(), group) != null) throw entry.wrong("duplicate shard group " + group.id());
         }
         var collections = new TreeMap<String, CollectionImage>();
         Json declared = document.get("collections");
@@ -154,7 +162,7 @@ public final class StateDocument {
                 collections,
                 groups,
                 document.get("next_collection_id").required("expected a whole number").integer(0L),
-                LeaseImage.NONE, // who leads is heard from the owners, or from nobody
+                LeaseImage.NONE, // the lease is never cached; it comes from the owners
                 Map.of());
     }
 
@@ -173,7 +181,7 @@ public final class StateDocument {
         String text = state.requiredText();
         return new ReplicaImage(
                 member(entry.get("uri"), entry.get("node_id")),
-                // Where nobody waits for replicas, none is counted on.
+                // An asynchronous replica is never in the in-sync set.
                 text.equals("async")
                         ? ReplicaState.STALE
                         : ReplicaState.named(text).orElseThrow(() -> state.wrong("expected active, stale, syncing or async, got '" + text + "'")));
@@ -196,7 +204,7 @@ public final class StateDocument {
                 entry.get("dim").integer(0),
                 elementType(entry.get("dtypes")),
                 entry.get("description").text(),
-                mode == null ? null : IndexMode.parse(mode).orElseThrow(() -> entry.get("index_mode").wrong("no index mode: '" + mode + "'")),
+                mode == null ? null : IndexMode.parse(mode).orElseThrow(() -> entry.get("index_mode").wrong("unknown index mode '" + mode + "'")),
                 given == null ? CollectionImage.NO_PARAMETERS : given,
                 table(entry, groups),
                 entry.get("next_id").integer(0L));
@@ -210,7 +218,7 @@ public final class StateDocument {
         throw dtypes.wrong("expected float32 or float16, got '" + text + "'");
     }
 
-    /** In either form. */
+    /** Parses a routing table in the compact or the full form. */
     private static BucketTable table(Json entry, Map<ShardGroupId, ShardGroupImage> groups) {
         Json compact = entry.get("bucket_groups");
         if (compact.absent()) return BucketTable.of(names(entry.get("bucket_to_group").required("expected a list"), groups));
@@ -234,7 +242,7 @@ public final class StateDocument {
         var names = new ArrayList<ShardGroupId>(buckets);
         while (bytes.hasRemaining()) {
             short number = bytes.getShort();
-            if (number < 0 || number >= groups.size()) throw numbers.wrong("there is no group " + number);
+            if (number < 0 || number >= groups.size()) throw numbers.wrong("invalid group index " + number);
             names.add(groups.get(number));
         }
         return BucketTable.of(names);
@@ -244,7 +252,7 @@ public final class StateDocument {
         var names = new ArrayList<ShardGroupId>();
         for (Json name : list.elements()) {
             var group = new ShardGroupId(name.requiredText());
-            if (!groups.containsKey(group)) throw name.wrong("no shard group '" + group + "'");
+            if (!groups.containsKey(group)) throw name.wrong("unknown shard group '" + group + "'");
             names.add(group);
         }
         if (names.isEmpty()) throw list.wrong("expected at least one bucket");

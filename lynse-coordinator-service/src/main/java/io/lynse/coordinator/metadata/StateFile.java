@@ -26,9 +26,9 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The local file that caches the cluster's image (wire contract 8.3, its tables in short): sorted keys, two blanks of indent, UTF-8. It is replaced as
- * a whole: written aside, fsynced, renamed, and the folder fsynced, so that a crash leaves the old file or the new one. A file
- * beside it, {@code NAME.lock}, keeps a second coordinator off, and names the one that holds it or held it last.
+ * The local file that caches the cluster image, in the compact form of {@link StateDocument}: UTF-8 JSON with sorted keys and a two-space indent.
+ *
+ * <p>A write creates a temporary file, fsyncs it, renames it and fsyncs the directory, so a crash leaves either the old or the new file. The sibling file {@code NAME.lock} excludes a second coordinator and identifies the current or last holder.
  */
 public final class StateFile implements AutoCloseable {
 
@@ -50,7 +50,11 @@ public final class StateFile implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** @throws ConfigException if the folder cannot be written, or another process holds the file */
+    /**
+     * Opens and locks the file.
+     *
+     * @throws ConfigException if the directory is not writable, or another process holds the lock
+     */
     public static StateFile open(Path path) {
         Path absolute = path.toAbsolutePath().normalize();
         try {
@@ -60,7 +64,7 @@ public final class StateFile implements AutoCloseable {
             FileLock lock = tryLock(channel);
             if (lock == null) {
                 channel.close();
-                throw new ConfigException("cluster state " + absolute + " is in use by another coordinator: give each its own --cluster-state");
+                throw new ConfigException("cluster state " + absolute + " is in use by another coordinator: give each coordinator its own --cluster-state");
             }
             return new StateFile(absolute, channel, lock);
         } catch (IOException failed) {
@@ -72,17 +76,25 @@ public final class StateFile implements AutoCloseable {
         return path;
     }
 
-    /** What a start finds. */
+    /** The result of reading the file. */
     public sealed interface Content {
         record Nothing() implements Content {}
 
         record Image(ClusterImage image) implements Content {}
 
-        /** Torn, damaged or not ours; {@code what} is wrong with it. */
+        /**
+         * The file is truncated, corrupt or in another format.
+         *
+         * @param what describes the problem
+         */
         record Damaged(String what) implements Content {}
     }
 
-    /** @throws ConfigException if the disk refuses */
+    /**
+     * Reads the file.
+     *
+     * @throws ConfigException on an I/O error
+     */
     public Content read() {
         if (!Files.exists(path)) return new Content.Nothing();
         try {
@@ -99,7 +111,11 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    /** Replaces the file; durable on return. @throws UncheckedIOException if the disk refuses: the old file is then still there */
+    /**
+     * Replaces the file atomically and durably.
+     *
+     * @throws UncheckedIOException on an I/O error; the file is never left partly written
+     */
     public void write(ClusterImage image) {
         byte[] bytes = PRETTY.writeValueAsBytes(StateDocument.compact(image));
         Path aside = path.resolveSibling(path.getFileName() + ".tmp");
@@ -119,10 +135,12 @@ public final class StateFile implements AutoCloseable {
     }
 
     /**
-     * Leaves word of who holds the file now.
-     * @param incarnation of this process
-     * @return that of the process that held it before, which is dead: the lock was free on this machine, which was not started anew since, and this
-     *     is the very file that it wrote. Empty where that is not certain: a copy is told of a process that may live
+     * Records this process as the holder in the lock file.
+     *
+     * <p>The previous holder is known to be dead only if it wrote this same file since the machine last booted. A copied lock file may name a process that is still running.
+     *
+     * @param incarnation the incarnation of this process
+     * @return the incarnation of the previous holder if it is known to be dead, otherwise empty
      */
     public Optional<String> takenBy(String incarnation) {
         try {
@@ -139,7 +157,7 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    /** Drawn by the kernel at each start; where it is not told, nothing is certain. */
+    /** Returns the kernel's boot id. If there is none, returns a random value that matches no earlier holder. */
     private static String machineStart() throws IOException {
         return Files.isReadable(BOOT_ID) ? Files.readString(BOOT_ID).strip() : UUID.randomUUID().toString();
     }
@@ -159,7 +177,7 @@ public final class StateFile implements AutoCloseable {
 
     private static Path folder(Path absolute) {
         Path parent = absolute.getParent();
-        if (parent == null) throw new ConfigException("cluster state " + absolute + " is no file");
+        if (parent == null) throw new ConfigException("cluster state " + absolute + " is not a file path");
         return parent;
     }
 

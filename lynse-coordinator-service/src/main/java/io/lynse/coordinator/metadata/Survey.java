@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes said they are to the metadata.
+ * The owner states that a set of nodes reported.
  *
- * @param heard   null: nothing
- * @param silence why it said nothing
+ * @param heard the state of each node, or null if it did not respond
+ * @param silence the error of each node that did not respond
  */
 record Survey(Map<NodeAddress, @Nullable OwnerState> heard, Map<NodeAddress, String> silence) {
 
@@ -41,14 +41,14 @@ record Survey(Map<NodeAddress, @Nullable OwnerState> heard, Map<NodeAddress, Str
     }
 
     String why(List<NodeAddress> unheard) {
-        return unheard.stream().map(node -> silence.getOrDefault(node, node + " does not know yet what its group holds")).collect(Collectors.joining("; "));
+        return unheard.stream().map(node -> silence.getOrDefault(node, node + " has not loaded the metadata yet")).collect(Collectors.joining("; "));
     }
 
-    /** One by one, for a person. */
+    /** Describes every node, for error messages. */
     String told() {
         var told = new ArrayList<String>();
         heard.forEach((node, state) -> told.add(
-                state == null ? why(List.of(node)) : node + (state.group() == null ? " keeps nothing" : " is " + state.role())));
+                state == null ? why(List.of(node)) : node + (state.group() == null ? " stores no metadata" : " is " + state.role())));
         return String.join("; ", told);
     }
 }

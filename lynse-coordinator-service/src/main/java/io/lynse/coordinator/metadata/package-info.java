@@ -1,4 +1,4 @@
-/** Follows the cluster image and proposes changes to whoever decides them. */
+/** Follows the cluster metadata and proposes changes to the metadata owners. */
 @NullMarked
 package io.lynse.coordinator.metadata;
 

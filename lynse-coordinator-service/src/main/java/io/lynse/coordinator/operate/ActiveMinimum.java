@@ -15,10 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Changes how many members of a shard group must be active for it to take writes, in a cluster that runs. */
+/** Changes {@code min_active_members} in a running cluster. */
 public final class ActiveMinimum {
 
-    /** Who is well answers sooner; whom a change does not reach by then the next probe does. */
+    /** Enough for a healthy node. A primary that misses the change receives it with the next probe. */
     private static final Duration ASK = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
@@ -26,7 +26,11 @@ public final class ActiveMinimum {
     private final ShardClients shards;
     private final String coordinatorUri;
 
-    /** @param coordinatorUri where nodes reach this coordinator */
+    /**
+     * Creates the service.
+     *
+     * @param coordinatorUri the address at which nodes reach this coordinator
+     */
     public ActiveMinimum(MetadataAuthority authority, LedCommands commands, ShardClients shards, String coordinatorUri) {
         this.authority = authority;
         this.commands = commands;
@@ -35,8 +39,10 @@ public final class ActiveMinimum {
     }
 
     /**
-     * @param minActiveMembers what holds now
-     * @param unconfirmed      addresses of the primaries that may acknowledge by another minimum, until a probe reaches them
+     * The result of a change.
+     *
+     * @param minActiveMembers the value now in effect
+     * @param unconfirmed the addresses of primaries that may use the old value until a probe reaches them
      */
     public record Changed(int minActiveMembers, List<String> unconfirmed) {
         public Changed {
@@ -44,7 +50,11 @@ public final class ActiveMinimum {
         }
     }
 
-    /** @throws io.lynse.error.LynseException InvalidArgument (a group could never take a write); Conflict (a group would take none now) */
+    /**
+     * Sets the minimum for all groups.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if a group has too few members; Conflict if a group would stop accepting writes now
+     */
     public Changed change(int minActiveMembers, Deadline deadline) {
         ClusterImage before = authority.confirmed(deadline);
         if (minActiveMembers > before.durability().minActiveMembers()) requireAnswers(before, minActiveMembers, deadline);
@@ -52,25 +62,26 @@ public final class ActiveMinimum {
         return new Changed(after.durability().minActiveMembers(), show(after));
     }
 
-    /** The metadata still calls a replica active that died while nothing was written: the next write would find out, and wait for it without end. */
+    /** Checks that enough in-sync members respond. A replica that died while the group was idle is still listed as in sync, and the next write would wait for it indefinitely. */
     private void requireAnswers(ClusterImage image, int least, Deadline deadline) {
         List<MemberImage> active = image.groups().values().stream().flatMap(group -> group.activeMembers().stream()).toList();
         Map<MemberImage, Boolean> answered = AllAtOnce.ask(active, member -> Groups.answers(shards, member, deadline.atMost(ASK)));
         var stopped = new ArrayList<String>();
         for (ShardGroupImage group : image.groups().values()) {
             List<String> away = group.activeMembers().stream().filter(member -> !answered.getOrDefault(member, false)).map(MemberImage::uri).toList();
-            int spare = group.activeMembers().size() - least; // below 0 the metadata refuses by itself, and says why
+            int spare = group.activeMembers().size() - least; // if negative, the metadata rejects the command with its own reason
             if (spare >= 0 && away.size() > spare) stopped.add("shard group " + group.id() + " (" + String.join(", ", away) + ")");
         }
         if (!stopped.isEmpty()) {
-            throw Groups.conflict("with min_active_members " + least + " writes would wait for active members that do not answer, in "
+            throw Groups.conflict("with min_active_members " + least + ", writes would block on unresponsive in-sync members in "
                     + String.join(", ", stopped) + ": start them first");
         }
     }
 
     /**
-     * Before the answer, because a primary goes by the minimum that it was shown last.
-     * @return addresses of the primaries that do not lead their group by that image, as far as they say
+     * Sends the new assignment to the primaries before responding, because each uses the last minimum that it received.
+     *
+     * @return the addresses of the primaries that did not confirm it
      */
     private List<String> show(ClusterImage image) {
         List<String> owners = authority.owners();

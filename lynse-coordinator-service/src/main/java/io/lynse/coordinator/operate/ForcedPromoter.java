@@ -24,12 +24,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 
-/** An operator's promotion of a member that may lack acknowledged writes, when no other can lead any more. */
+/** Implements {@code force-promote}: promotes a member that may lack acknowledged writes, when no safe promotion is possible. */
 public final class ForcedPromoter {
 
     private static final Duration ASK = Duration.ofSeconds(5);
 
-    /** How long the members are told of it before the operator hears who has not been reached. */
+    /** How long to keep notifying the members before reporting the unconfirmed ones. */
     private static final Duration TELL = Duration.ofSeconds(8);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -49,16 +49,17 @@ public final class ForcedPromoter {
     }
 
     /**
-     * @param lossAccepted whether the operator takes the loss; without it nothing is done, and the refusal says what may be lost
-     * @return who knows of it, and who does not yet
-     * @throws LynseException NotFound, InvalidArgument ({@code to}, {@code accept_data_loss}), Conflict (a primary leads, or that member's copy may not, see
-     *     {@link ForceChoice})
+     * Performs the promotion.
+     *
+     * @param lossAccepted whether the operator accepts data loss; if false, nothing changes and the error describes the possible loss
+     * @return the promotion, with the members that have not confirmed it
+     * @throws LynseException NotFound; InvalidArgument for {@code to} or {@code accept_data_loss}; Conflict if the group has a working primary or {@link ForceChoice} rejects the member
      */
     public ForcedPromotion run(ShardGroupId id, NodeAddress to, boolean lossAccepted, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
         MemberImage candidate = Groups.member(group, "to", to);
         if (Groups.leads(group, asked(group.primary(), deadline))) {
-            throw Groups.conflict(group.primary() + " leads shard group " + id + ": switch over, which loses nothing");
+            throw Groups.conflict(group.primary() + " is the working primary of shard group " + id + ": use switchover, which loses no data");
         }
         NodeReport report = usable(group, candidate, deadline);
         if (!lossAccepted) throw new LynseException(LynseError.invalid("accept_data_loss", loss(group, candidate, report)));
@@ -73,9 +74,9 @@ public final class ForcedPromoter {
 
     private NodeReport usable(ShardGroupImage group, MemberImage candidate, Deadline deadline) {
         if (!(asked(candidate, deadline) instanceof ProbeOutcome.Answered(NodeReport report))) {
-            throw new LynseException(LynseError.invalid("to", "to: " + candidate + " does not answer"));
+            throw new LynseException(LynseError.invalid("to", "to: " + candidate + " does not respond"));
         }
-        if (!candidate.is(report.nodeId())) throw Groups.conflict("node " + report.nodeId() + " answers at the address of " + candidate + ", which it is not");
+        if (!candidate.is(report.nodeId())) throw Groups.conflict("node " + report.nodeId() + " responds at the address of " + candidate + ", but is not that member");
         if (report.copy() == CopyState.WHOLE) return report;
         var copies = new HashMap<MemberImage, CopyState>();
         for (MemberImage member : group.members()) {
@@ -83,22 +84,22 @@ public final class ForcedPromoter {
         }
         copies.put(candidate, report.copy());
         ForceChoice.refusal(candidate, copies).ifPresent(reason -> {
-            throw Groups.conflict("the copy of " + candidate + " is " + report.copy().text() + " (" + report.trouble() + "): " + reason);
+            throw Groups.conflict("the data of " + candidate + " is " + report.copy().text() + " (" + report.trouble() + "): " + reason);
         });
         return report;
     }
 
     private static String loss(ShardGroupImage group, MemberImage candidate, NodeReport report) {
         String what = group.activeMembers().contains(candidate)
-                ? "it is active, so it has every acknowledged write unless its data directory is an old copy, but not those which the others acknowledge before they hear of this"
-                : "it missed acknowledged writes: all that it lacks beyond LSN " + report.lastLsn() + " is lost for good, and so is what the others acknowledge before they hear of this";
+                ? "The member is in sync, so it has every acknowledged write unless its data directory is an old copy. Writes that other members acknowledge before they see the new epoch will be lost"
+                : "The member is out of sync: acknowledged writes after LSN " + report.lastLsn() + " will be permanently lost, as will writes that other members acknowledge before they see the new epoch";
         if (report.copy() != CopyState.WHOLE) {
-            what += ". Its copy is damaged (" + report.trouble() + "), and no member with a whole one answers: rows may be missing or wrong, too, and it fills no replica until a whole member is back";
+            what += ". Its data is corrupt (" + report.trouble() + "), and no member with intact data responds: rows may be missing or wrong, and it cannot rebuild a replica until a member with intact data returns";
         } else if (!report.trouble().isEmpty()) {
-            what += ". It says of itself: " + report.trouble();
+            what += ". The member reports: " + report.trouble();
         }
         return "accept_data_loss: promoting " + candidate + " of shard group " + group.id() + " by force may lose writes. " + what
-                + ". If " + group.primary() + " can be brought back, start it instead. To go on, set accept_data_loss to true";
+                + ". If " + group.primary() + " can be brought back, start it instead. To proceed, set accept_data_loss to true";
     }
 
     private ForcedPromotion tell(ForcedPromotion begun, Deadline deadline) {

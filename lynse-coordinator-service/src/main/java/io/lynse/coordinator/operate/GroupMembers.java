@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Changes who a group's replicas are while it is written to, and has one begin anew. */
+/** Adds, removes and rebuilds the replicas of a running shard group. */
 public final class GroupMembers {
 
     private static final Duration ASK = Duration.ofSeconds(5);
@@ -41,8 +41,9 @@ public final class GroupMembers {
     }
 
     /**
-     * Adds a replica, stale: its primary fills it, and has it active when it is level.
-     * @throws LynseException NotFound; InvalidArgument ({@code uri} does not answer); Conflict (it belongs elsewhere, or was written to by itself)
+     * Adds a stale replica. The primary sends it the data, and adds it to the in-sync set when it has caught up.
+     *
+     * @throws LynseException NotFound; InvalidArgument if {@code uri} does not respond; Conflict if the node belongs elsewhere or has standalone data
      */
     public ShardGroupImage add(ShardGroupId id, NodeAddress node, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
@@ -50,14 +51,22 @@ public final class GroupMembers {
         return propose(new Command.AddReplica(id, node.uri()), id, deadline);
     }
 
-    /** Takes a replica out. What lies on its disk stays there. @throws LynseException NotFound; Conflict (the primary, or writes need it) */
+    /**
+     * Removes a replica. Its data stays on its disk.
+     *
+     * @throws LynseException NotFound; Conflict if the node is the primary, or writes need it
+     */
     public ShardGroupImage remove(ShardGroupId id, NodeAddress node, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
         requireOthers(group, node, deadline);
         return propose(new Command.RemoveReplica(id, node.uri()), id, deadline);
     }
 
-    /** Has nobody wait for a replica, nor promote it, until its primary has found it level. @throws LynseException as {@link #rebuild} */
+    /**
+     * Removes a replica from the in-sync set until it has caught up.
+     *
+     * @throws LynseException as for {@link #rebuild}
+     */
     public ShardGroupImage markStale(ShardGroupId id, NodeAddress node, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
         MemberImage replica = replica(group, node);
@@ -68,10 +77,11 @@ public final class GroupMembers {
     }
 
     /**
-     * Has a replica throw its copy away and take its primary's files. The old copy stays until the new one is complete, but leads nobody from now
-     * on: nothing is done where no primary is there to give its files.
-     * @throws LynseException NotFound; InvalidArgument ({@code uri} is no member); Conflict (it is the primary, writes need it, or no primary with a whole copy leads);
-     *     Unavailable (it does not answer, or does not follow the newest epoch yet); OutcomeUnknown
+     * Replaces a replica's data with a snapshot of the primary.
+     *
+     * <p>The old data stays until the snapshot is complete, but the replica can no longer be promoted. The group must therefore have a working primary with intact data.
+     *
+     * @throws LynseException NotFound; InvalidArgument if {@code uri} is not a member; Conflict if it is the primary, writes need it, or there is no working primary with intact data; Unavailable if it does not respond or has not seen the current epoch; OutcomeUnknown
      */
     public ShardGroupImage rebuild(ShardGroupId id, NodeAddress node, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
@@ -79,10 +89,10 @@ public final class GroupMembers {
         requireEnough(group, replica);
         ProbeOutcome primary = shards.at(group.primary().uri()).probe(deadline.atMost(ASK));
         if (!Groups.leads(group, primary)) {
-            throw Groups.conflict(group.primary() + " does not lead shard group " + id + " now, and " + node + " may be the only one that can take over");
+            throw Groups.conflict(group.primary() + " is not serving as the primary of shard group " + id + ", and " + node + " may be the only member that can take over");
         }
         if (primary instanceof ProbeOutcome.Answered(NodeReport said) && said.copy() != CopyState.WHOLE) {
-            throw Groups.conflict(group.primary() + " cannot give its files, and " + node + " may have what it lacks: " + said.trouble());
+            throw Groups.conflict(group.primary() + " has no intact data to rebuild from, and " + node + " may have data that it lacks: " + said.trouble());
         }
         requireOthers(group, node, deadline);
         requireFollower(group, replica, deadline);
@@ -91,7 +101,7 @@ public final class GroupMembers {
         return after;
     }
 
-    /** Returns the command that marks the replica stale and, if the primary leads, raises the group's floor. */
+    /** Returns the command that marks the replica stale and, if the primary is serving, raises the group's floor. */
     private static Command staleCommand(ShardGroupImage group, MemberImage replica, ProbeOutcome primary) {
         Lsn committed = Groups.leads(group, primary) && primary instanceof ProbeOutcome.Answered(NodeReport report)
                 ? report.committedLsn()
@@ -99,15 +109,15 @@ public final class GroupMembers {
         return new Command.MarkStale(group.id(), replica, group.epoch(), group.version(), committed);
     }
 
-    /** Writes would stop. The command that follows names the version of the group that was looked at here, so nobody else has left meanwhile. */
+    /** Checks that writes can continue without the member. The command that follows carries the group's version, so it fails if another member has left since. */
     private void requireEnough(ShardGroupImage group, MemberImage leaving) {
         int least = authority.image().durability().minActiveMembers();
         if (!group.spares(leaving, least)) {
-            throw Groups.conflict("shard group " + group.id() + " would have " + (group.activeMembers().size() - 1) + " active members, min_active_members is " + least + ": add another one, or lower that, first");
+            throw Groups.conflict("shard group " + group.id() + " would have " + (group.activeMembers().size() - 1) + " active members, but min_active_members is " + least + ": add a replica or lower min_active_members first");
         }
     }
 
-    /** An active replica may be the last one that is there, or that writes could go on with. */
+    /** Checks that enough of the other in-sync members respond. The leaving replica may be the last one that is running, or one that writes need. */
     private void requireOthers(ShardGroupImage group, NodeAddress leaving, Deadline deadline) {
         if (group.activeMembers().stream().noneMatch(member -> member.uri().equals(leaving.uri()))) return;
         List<MemberImage> others = group.activeMembers().stream().filter(member -> !member.uri().equals(leaving.uri())).toList();
@@ -115,19 +125,19 @@ public final class GroupMembers {
         List<String> away = others.stream().filter(member -> !answered.getOrDefault(member, false)).map(MemberImage::uri).toList();
         int least = authority.image().durability().minActiveMembers();
         if (!away.isEmpty() && others.size() - away.size() < least) {
-            throw Groups.conflict("without " + leaving + " shard group " + group.id() + " would depend on active members that do not answer (" + String.join(", ", away) + "): start them first");
+            throw Groups.conflict("without " + leaving + ", shard group " + group.id() + " would depend on in-sync members that do not respond (" + String.join(", ", away) + "): start them first");
         }
     }
 
-    /** Nothing is changed for a replica that would not take the word. */
+    /** Checks that the replica would accept the rebuild request, before anything is changed. */
     private void requireFollower(ShardGroupImage group, MemberImage replica, Deadline deadline) {
         String trouble = switch (shards.at(replica.uri()).probe(deadline.atMost(ASK))) {
             case ProbeOutcome.Answered(NodeReport said) when replica.is(said.nodeId()) && said.seenEpoch().equals(group.epoch()) -> "";
-            case ProbeOutcome.Answered _ -> "does not follow shard group " + group.id() + " in its newest epoch now";
-            case ProbeOutcome.Refused(_, String reason) -> "cannot be told: " + reason;
-            case ProbeOutcome.NoAnswer(String reason, _) -> "does not answer: " + reason;
+            case ProbeOutcome.Answered _ -> "has not joined the current epoch of shard group " + group.id() + " yet";
+            case ProbeOutcome.Refused(_, String reason) -> "rejected the probe: " + reason;
+            case ProbeOutcome.NoAnswer(String reason, _) -> "does not respond: " + reason;
         };
-        if (!trouble.isEmpty()) throw new LynseException(new LynseError.Unavailable(replica + " " + trouble + "; nothing was done", RETRY_AFTER));
+        if (!trouble.isEmpty()) throw new LynseException(new LynseError.Unavailable(replica + " " + trouble + "; nothing was changed", RETRY_AFTER));
     }
 
     private static MemberImage replica(ShardGroupImage group, NodeAddress node) {

@@ -14,7 +14,7 @@ import io.lynse.model.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Adds a shard group to a running cluster. Its nodes are looked at first: what is decided without them could not be taken back. */
+/** Adds a shard group to a running cluster. Its nodes are validated first, because a group cannot be removed. */
 public final class GroupService {
 
     private final MetadataAuthority authority;
@@ -28,18 +28,19 @@ public final class GroupService {
     }
 
     /**
-     * @return the group; one that is there with these members stays as it is
-     * @throws io.lynse.error.LynseException InvalidArgument if a node does not answer or is named twice, or if there are fewer than a write needs; Conflict if it belongs elsewhere or holds something;
-     *     AlreadyExists if the name is taken by others
+     * Adds the group. Does nothing if it already exists with these members.
+     *
+     * @return the group
+     * @throws io.lynse.error.LynseException InvalidArgument if a node does not respond or is listed twice, or there are too few members to accept a write; Conflict if a node belongs elsewhere or has data; AlreadyExists if a different group has this name
      */
     public ShardGroupImage add(ShardGroupId group, NodeAddress primary, List<NodeAddress> replicas, Deadline deadline) {
         ClusterImage image = authority.image();
         int members = 1 + replicas.size();
         int least = image.durability().minActiveMembers();
-        // Looked at here, because the owners of the metadata must decide a command of their log again as they once did.
+        // Checked here and not in the state machine, because replaying an old Raft log must produce the same decisions.
         if (members < least && !image.groups().containsKey(group)) {
             throw new LynseException(LynseError.invalid("replicas", "min_active_members is " + least + ", but shard group " + group + " would have " + members
-                    + (members == 1 ? " member" : " members") + ": it could never take a write"));
+                    + (members == 1 ? " member" : " members") + ": it could never accept a write"));
         }
         joining.require("primary", primary, group, image, deadline);
         var uris = new ArrayList<String>();

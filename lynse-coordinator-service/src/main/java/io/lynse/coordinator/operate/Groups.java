@@ -13,33 +13,45 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Role;
 import io.lynse.model.ShardGroupId;
 
-/** Finds what an operator names, in an image that holds every change that was answered before. */
+/** Lookup and probe helpers for operator commands. */
 final class Groups {
 
     private Groups() {}
 
-    /** @throws LynseException NotFound; Unavailable if nobody can tell */
+    /**
+     * Returns the group from a confirmed image.
+     *
+     * @throws LynseException NotFound; Unavailable if the image cannot be confirmed
+     */
     static ShardGroupImage named(MetadataAuthority authority, ShardGroupId id, Deadline deadline) {
         ShardGroupImage group = authority.confirmed(deadline).groups().get(id);
         if (group == null) throw new LynseException(new LynseError.NotFound("shard group", id.value()));
         return group;
     }
 
-    /** @throws LynseException InvalidArgument naming the field, if it is no member's address */
+    /**
+     * Returns the member at an address.
+     *
+     * @throws LynseException InvalidArgument for {@code field} if no member has the address
+     */
     static MemberImage member(ShardGroupImage group, String field, NodeAddress node) {
         return group.members().stream()
                 .filter(member -> member.uri().equals(node.uri()))
                 .findFirst()
-                .orElseThrow(() -> new LynseException(LynseError.invalid(field, field + ": " + node + " is no member of shard group " + group.id()
-                        + ", which are " + String.join(", ", group.members().stream().map(MemberImage::uri).toList()))));
+                .orElseThrow(() -> new LynseException(LynseError.invalid(field, field + ": " + node + " is not a member of shard group " + group.id()
+                        + "; its members are " + String.join(", ", group.members().stream().map(MemberImage::uri).toList()))));
     }
 
-    /** Whether the member itself answers there now. The metadata calls one active that died while nothing was written: the next write finds out. */
+    /** Probes a member and returns whether the expected node responds. The metadata is not enough, because a dead replica stays in the in-sync set until the next write. */
     static boolean answers(ShardClients shards, MemberImage member, Deadline deadline) {
         return shards.at(member.uri()).probe(deadline) instanceof ProbeOutcome.Answered(NodeReport said) && member.is(said.nodeId());
     }
 
-    /** @param primary what the node at the primary's address said just now */
+    /**
+     * Returns whether a probe shows that the group's primary is serving in the current epoch.
+     *
+     * @param primary the outcome of a probe of the primary's address
+     */
     static boolean leads(ShardGroupImage group, ProbeOutcome primary) {
         return primary instanceof ProbeOutcome.Answered(NodeReport said)
                 && group.primary().is(said.nodeId()) && said.canLead() && said.role() == Role.PRIMARY && said.seenEpoch().equals(group.epoch());

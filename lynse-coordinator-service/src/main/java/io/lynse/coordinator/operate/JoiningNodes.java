@@ -13,10 +13,10 @@ import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 
-/** Looks at nodes that are to become members: one that would refuse to join is told of before anything is changed. */
+/** Checks that a node can join a shard group, before the metadata is changed. */
 final class JoiningNodes {
 
-    /** An operator would rather wait than ask again because a machine was busy. */
+    /** Generous, so that a busy machine does not fail the operator's command. */
     private static final Duration ASK = Duration.ofSeconds(10);
 
     private final ShardClients shards;
@@ -26,34 +26,36 @@ final class JoiningNodes {
     }
 
     /**
-     * @param field names the node in the request
-     * @param group which it is to join; one that was a member of it before may hold what it held
-     * @throws LynseException InvalidArgument if it does not answer; Conflict if it belongs elsewhere or was written to by itself
+     * Validates one node.
+     *
+     * @param field the request field that names the node
+     * @param group the group to join; a former member of this group may keep its data
+     * @throws LynseException InvalidArgument if the node does not respond; Conflict if it belongs elsewhere or has standalone data
      */
     void require(String field, NodeAddress node, ShardGroupId group, ClusterImage image, Deadline deadline) {
         boolean isMember = image.groups().values().stream().flatMap(known -> known.members().stream()).map(MemberImage::uri).anyMatch(node.uri()::equals);
-        if (isMember) return; // of which group is decided with the command
+        if (isMember) return; // the metadata checks which group it belongs to
         boolean secure = image.groups().values().stream().flatMap(known -> known.members().stream()).anyMatch(member -> NodeAddress.parse(member.uri()).secure());
-        if (node.secure() != secure) throw invalid(field, node + " cannot be used: all nodes of this cluster have " + (secure ? "https://" : "http://"));
+        if (node.secure() != secure) throw invalid(field, node + " cannot be used: all node addresses in this cluster begin with " + (secure ? "https://" : "http://"));
         switch (shards.at(node.uri()).probe(deadline.atMost(ASK))) {
             case ProbeOutcome.Answered(NodeReport report) -> require(node, report, group, image);
             case ProbeOutcome.Refused(_, String reason) -> throw invalid(field, node + " cannot be used: " + reason);
-            case ProbeOutcome.NoAnswer(String reason, _) -> throw invalid(field, node + " does not answer: " + reason);
+            case ProbeOutcome.NoAnswer(String reason, _) -> throw invalid(field, node + " does not respond: " + reason);
         }
     }
 
     private static void require(NodeAddress node, NodeReport report, ShardGroupId group, ClusterImage image) {
         image.groups().values().stream().flatMap(known -> known.members().stream()).filter(member -> member.is(report.nodeId())).findFirst().ifPresent(original -> {
-            throw Groups.conflict(node + " is on a copy of the data directory of " + original.uri() + ": stop it, and start it with --adopt-copy. If that node is here now, move it");
+            throw Groups.conflict(node + " is running on a copy of the data directory of " + original.uri() + ": restart it with --adopt-copy or, if that member has moved here, use bin/lynse cluster move");
         });
         if (report.clusterId().isEmpty()) {
             if (!report.lastLsn().equals(Lsn.NONE)) {
-                throw Groups.conflict(node + " was written to by itself, and this cluster does not know what it holds: copy it by `bin/lynse cluster adopt " + node + "`, then start it on an empty data directory");
+                throw Groups.conflict(node + " has data from running standalone: copy the data into the cluster with `bin/lynse cluster adopt " + node + "`, then restart the node with an empty data directory");
             }
         } else if (!report.clusterId().equals(image.clusterId())) {
-            throw Groups.conflict(node + " belongs to cluster " + report.clusterId() + ": a new member begins with an empty data directory");
+            throw Groups.conflict(node + " belongs to cluster " + report.clusterId() + ": a new member must start with an empty data directory");
         } else if (!report.group().equals(group.value())) {
-            throw Groups.conflict(node + " belongs to shard group " + report.group() + " of this cluster: a member of another group begins with an empty data directory");
+            throw Groups.conflict(node + " belongs to shard group " + report.group() + " of this cluster: to join another group, it must start with an empty data directory");
         }
     }
 

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 
-/** Follows members whose nodes got other addresses, with the disks that they had. */
+/** Changes the address of a member that has moved with its data directory. */
 public final class MovedMembers {
 
     private static final Duration ASK = Duration.ofSeconds(5);
@@ -40,10 +40,10 @@ public final class MovedMembers {
     }
 
     /**
-     * Makes {@code to} the address of the member that was at {@code from}.
-     * @return the group as it is then; where the member has moved there before, as it was
-     * @throws LynseException NotFound; InvalidArgument ({@code from} is no member, {@code to} does not answer); Conflict (the node still answers
-     *     at {@code from}, or another one at {@code to}, or it is a primary and another member can lead)
+     * Changes a member's address from {@code from} to {@code to}. Does nothing if the member has already moved there.
+     *
+     * @return the group after the change
+     * @throws LynseException NotFound; InvalidArgument if {@code from} is not a member or {@code to} does not respond; Conflict if the node still responds at {@code from}, a different node responds at {@code to}, or the member is the primary and a replica can take over
      */
     public ShardGroupImage move(ShardGroupId id, NodeAddress from, NodeAddress to, Deadline deadline) {
         ShardGroupImage group = Groups.named(authority, id, deadline);
@@ -52,12 +52,12 @@ public final class MovedMembers {
         if (isThere && Groups.answers(shards, Groups.member(group, "to", to), deadline.atMost(ASK))) return group;
         MemberImage member = Groups.member(group, "from", from);
         if (shards.at(from.uri()).probe(deadline.atMost(ASK)) instanceof ProbeOutcome.Answered(NodeReport there) && member.is(there.nodeId())) {
-            throw Groups.conflict(member + " still answers there: stop it first. Two nodes of one identity would count as one");
+            throw Groups.conflict(member + " still responds at its old address: stop it first, because two nodes must not share an identity");
         }
         if (!(shards.at(to.uri()).probe(deadline.atMost(ASK)) instanceof ProbeOutcome.Answered(NodeReport here))) {
-            throw new LynseException(LynseError.invalid("to", "to: " + to + " does not answer"));
+            throw new LynseException(LynseError.invalid("to", "to: " + to + " does not respond"));
         }
-        if (!member.is(here.nodeId())) throw Groups.conflict("node " + here.nodeId() + " answers at " + to + ", which is not " + member + ": add it as a replica instead");
+        if (!member.is(here.nodeId())) throw Groups.conflict("node " + here.nodeId() + " responds at " + to + ", but is not " + member + ": add it as a replica instead");
         if (member.equals(group.primary())) group = settleRestartedGroup(group, here, deadline);
         ShardGroupImage after = commands.propose(new Command.MoveMember(id, member, to.uri(), group.epoch(), here.seenEpoch()), deadline).image().group(id);
         if (member.equals(group.primary())) promotions.tell(after, PromotionCause.MOVED);
@@ -65,11 +65,11 @@ public final class MovedMembers {
     }
 
     /**
-     * After a restart of the whole group, the in-sync replicas wait for the primary as their witness, but the primary
-     * answers only at its new address. This method compares the logs with its report. If a replica has more, that replica
-     * is promoted. Otherwise the replicas are marked stale, which allows the primary to move.
+     * Resolves the deadlock after a restart of the whole group. The in-sync replicas wait for the primary as their witness, but the primary responds only at its new address.
      *
-     * @return the group afterwards; unchanged if a replica can take over without help
+     * <p>This method compares the logs. If a replica has more, it is promoted. Otherwise the replicas are marked stale, which allows the primary to move.
+     *
+     * @return the resulting group; unchanged if a replica can take over without help
      */
     private ShardGroupImage settleRestartedGroup(ShardGroupImage group, NodeReport moved, Deadline deadline) {
         List<MemberImage> replicas = group.activeMembers().stream().filter(member -> !member.equals(group.primary())).toList();

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An operator's switchover: before a machine is worked on, or to bring a group's primary back to where it was. */
+/** Implements the {@code switchover} command, for example before maintenance or to restore a preferred primary. */
 public final class PlannedSwitchover {
 
     private static final Duration ASK = Duration.ofSeconds(2);
@@ -34,7 +34,11 @@ public final class PlannedSwitchover {
     private final Switchover switchover;
     private final Duration detection;
 
-    /** @param detection after which a member's silent primary counts as missed */
+    /**
+     * Creates the service.
+     *
+     * @param detection the time after which an unresponsive primary counts as failed
+     */
     public PlannedSwitchover(MetadataAuthority authority, Leadership leadership, ShardClients shards, Switchover switchover, Duration detection) {
         this.authority = authority;
         this.leadership = leadership;
@@ -44,9 +48,11 @@ public final class PlannedSwitchover {
     }
 
     /**
-     * @param to who leads then; null: the active member with the longest log
-     * @return the group as it is then; where {@code to} leads already, as it was
-     * @throws LynseException NotFound, InvalidArgument ({@code to} is no member), Conflict (nobody may follow), or why the primary goes on
+     * Performs the switchover. Does nothing if {@code to} is already the working primary.
+     *
+     * @param to the new primary, or null for the in-sync replica with the longest log
+     * @return the group after the switchover
+     * @throws LynseException NotFound; InvalidArgument if {@code to} is not a member; Conflict if no member is eligible; or the failure of the handover
      */
     public ShardGroupImage run(ShardGroupId id, @Nullable NodeAddress to, Deadline deadline) {
         LeaseEpoch lease = leadership.leads().orElseThrow(() -> new LynseException(leadership.noLeader()));
@@ -55,16 +61,16 @@ public final class PlannedSwitchover {
         if (wanted != null && wanted.equals(group.primary())) {
             if (Groups.leads(group, shards.at(wanted.uri()).probe(deadline.atMost(ASK)))) return group;
             throw new LynseException(new LynseError.Unavailable(
-                    wanted + " is the primary of shard group " + id + " and does not lead now: start it, or wait until another member is promoted", Duration.ofSeconds(1)));
+                    wanted + " is the primary of shard group " + id + " but is not serving: start it, or wait until another member is promoted", Duration.ofSeconds(1)));
         }
         if (wanted != null && !group.activeMembers().contains(wanted)) {
-            throw Groups.conflict(wanted + " is no active replica of shard group " + id + ": it may lack acknowledged writes");
+            throw Groups.conflict(wanted + " is not an in-sync (active) replica of shard group " + id + ": it may lack acknowledged writes");
         }
         List<MemberImage> asked = wanted != null ? List.of(wanted) : group.activeMembers();
         Promote next = FailoverPolicy.heir(group, reports(group, asked, deadline), PromotionCause.SWITCHOVER)
                 .orElseThrow(() -> Groups.conflict(wanted != null
-                        ? wanted + " cannot lead shard group " + id + " now: it does not answer, is being stopped, has not caught up since its restart, its disk is full or hangs, or its copy is damaged"
-                        : "shard group " + id + " has no other active member that could lead it now"));
+                        ? wanted + " cannot become the primary of shard group " + id + " now: it is unresponsive, is shutting down, has not caught up since its restart, has a full or stalled disk, or has corrupt data"
+                        : "shard group " + id + " has no in-sync replica that can become the primary now"));
         return switchover.run(group, next, lease, deadline);
     }
 

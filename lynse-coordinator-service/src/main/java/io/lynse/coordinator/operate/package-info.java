@@ -1,4 +1,4 @@
-/** What an operator asks of a shard group: who leads it, and who its members are. */
+/** Operator commands that change the primary or the members of a shard group. */
 @NullMarked
 package io.lynse.coordinator.operate;
 

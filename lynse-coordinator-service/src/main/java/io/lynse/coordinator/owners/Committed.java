@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Who the owners are by the word of one of them. */
+/** The committed membership of the metadata Raft group, as reported by one owner. */
 record Committed(UUID group, List<OwnerState.Owner> owners) {
 
     Committed {
         owners = List.copyOf(owners);
     }
 
-    /** The newest that was told: of a later term, and there the leader's. */
+    /** Returns the most recent membership: the one from the highest term, preferring the leader's report. */
     static Optional<Committed> newest(String clusterId, Collection<OwnerState> told) {
         return told.stream()
                 .filter(state -> clusterId.equals(state.clusterId()) && state.isOwner())

@@ -7,10 +7,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the owners that is to be made.
+ * A planned change of the metadata owners.
  *
- * @param expected who they are now
- * @param joining  those among the wanted ones that do not keep the group yet, and must be told of it first
+ * @param expected the current owners
+ * @param wanted the owners after the change
+ * @param joining the new owners that must join the Raft group first
  */
 record OwnerChange(UUID group, List<OwnerState.Owner> expected, List<OwnerState.Owner> wanted, List<OwnerState.Owner> joining) {
 
@@ -24,13 +25,13 @@ record OwnerChange(UUID group, List<OwnerState.Owner> expected, List<OwnerState.
         return new OwnerChange(now.group(), now.owners(), wanted, joining);
     }
 
-    /** Who can be asked for it, one after the other: those that stay, for at the address of one that goes there may be another node. */
+    /** Returns the owners to send the request to, in order. Prefers those that stay, because a different node may now be at a departing owner's address. */
     List<OwnerState.Owner> asked() {
         List<OwnerState.Owner> staying = expected.stream().filter(wanted::contains).toList();
         return staying.isEmpty() ? expected : staying;
     }
 
-    /** One owner goes, another comes, or only one of both. */
+    /** Returns a change that removes one owner, adds one, or both. */
     static OwnerChange swap(Committed now, OwnerState.@Nullable Owner leaves, OwnerState.@Nullable Owner comes, boolean joins) {
         var wanted = new ArrayList<>(now.owners());
         if (leaves != null) wanted.remove(leaves);

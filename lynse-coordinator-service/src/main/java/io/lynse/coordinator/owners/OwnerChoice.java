@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** What an operator's choice of owners comes to. */
+/** Turns an operator's list of owners into a change. */
 final class OwnerChoice {
 
     static final String FIELD = "owners";
@@ -19,9 +19,11 @@ final class OwnerChoice {
     private OwnerChoice() {}
 
     /**
-     * @param nodes of the cluster
-     * @param heard every node that answered, by the address of its gRPC
-     * @throws LynseException InvalidArgument if the choice cannot be made, with what is wrong about it; Conflict if a node belongs elsewhere
+     * Validates the list and returns the change.
+     *
+     * @param nodes all nodes of the cluster
+     * @param heard the state of every responding node, by gRPC address
+     * @throws LynseException InvalidArgument if the list is invalid; Conflict if a node belongs to another Raft group
      */
     static OwnerChange of(List<NodeAddress> chosen, Committed now, Set<NodeAddress> nodes, Map<String, OwnerState> heard) {
         if (chosen.isEmpty()) throw invalid("owners must name at least one shard node");
@@ -33,18 +35,18 @@ final class OwnerChoice {
         var wanted = new ArrayList<OwnerState.Owner>();
         var joining = new ArrayList<OwnerState.Owner>();
         for (NodeAddress address : chosen) {
-            if (!nodes.contains(address)) throw invalid(address + " is no node of this cluster: its nodes are " + nodes.stream().map(NodeAddress::uri).sorted().toList());
+            if (!nodes.contains(address)) throw invalid(address + " is not a node of this cluster; its nodes are " + nodes.stream().map(NodeAddress::uri).sorted().toList());
             OwnerState there = heard.get(address.grpcAddress());
-            if (there == null) throw invalid(address + " does not answer: a node becomes an owner while it runs");
+            if (there == null) throw invalid(address + " does not respond: a node must be running to become a metadata owner");
             var owner = new OwnerState.Owner(there.node(), address.grpcAddress());
             boolean ended = there.closed();
-            if (ended && now.has(owner)) throw invalid(address + " has ended its part in the metadata: restart it first");
+            if (ended && now.has(owner)) throw invalid(address + " has stopped its Raft server: restart it first");
             UUID kept = there.group();
             if (kept != null && !kept.equals(now.group())) {
-                throw new LynseException(new LynseError.Conflict(address + " keeps the metadata of another group, " + kept));
+                throw new LynseException(new LynseError.Conflict(address + " stores the metadata of another Raft group, " + kept));
             }
             wanted.add(owner);
-            // Raft ended where an owner has left; told of the group once more, the node waits for it again.
+            // A removed owner has stopped Raft, and must join the group again.
             if (kept == null || ended) joining.add(owner);
         }
         return OwnerChange.of(now, wanted, joining);

@@ -27,16 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Looks at every node once in a while, tells how the owners of the metadata are, and, while this coordinator leads, makes the change that
- * {@link OwnerRepair} finds. Changes that an operator asks for go through here, too, so that there is one at a time.
- */
+/** Polls all nodes and reports the status of the metadata owners. On the leader, it also applies the repair that {@link OwnerRepair} proposes. Operator changes go through this class too, so only one change runs at a time. */
 public final class OwnerKeeper implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OwnerKeeper.class);
     private static final Duration ASK = Duration.ofSeconds(2);
 
-    /** A newcomer is given the whole image before it counts. */
+    /** Allows time for a new owner to receive the full image before it can vote. */
     private static final Duration CHANGE = Duration.ofSeconds(30);
 
     private final Supplier<ClusterImage> image;
@@ -50,14 +47,16 @@ public final class OwnerKeeper implements AutoCloseable {
     private volatile boolean closed;
     private volatile @Nullable Committed known;
     private volatile OwnersStatus status = OwnersStatus.UNKNOWN;
-    private OwnersStatus told = OwnersStatus.UNKNOWN; // under the lock
+    private OwnersStatus told = OwnersStatus.UNKNOWN; // the last logged status; guarded by changeLock
 
     /**
-     * @param image      the newest one known here
-     * @param configured whom the configuration names as owners: the first to be added where one is missing
-     * @param others     nodes of the configuration, known before they are members of any group
-     * @param leads      the lease epoch under which this coordinator may change something at this moment; empty: it may not
-     * @param interval   between two looks
+     * Creates the controller.
+     *
+     * @param image supplies the latest local image
+     * @param configured the owners in the configuration, which are preferred when one must be added
+     * @param others the configured nodes, including those that have not joined a group yet
+     * @param leads supplies the current lease epoch, or empty if this coordinator is not the leader
+     * @param interval the poll interval
      */
     public OwnerKeeper(
             Supplier<ClusterImage> image, List<NodeAddress> configured, List<NodeAddress> others, Function<NodeAddress, OwnerClient> clients,
@@ -79,19 +78,19 @@ public final class OwnerKeeper implements AutoCloseable {
     }
 
     /**
-     * Makes those nodes the owners.
-     * @return the owners after it
-     * @throws LynseException InvalidArgument or Conflict: nothing was changed; Unavailable or OutcomeUnknown: the owners may be on the way, and
-     *     asking again goes on from there. Unavailable also if another change is being made until the deadline
+     * Makes the given nodes the metadata owners.
+     *
+     * @return the status after the change
+     * @throws LynseException InvalidArgument or Conflict if nothing was changed. Unavailable or OutcomeUnknown if the change may be partly applied, in which case a retry resumes it. Also Unavailable if another change runs until the deadline.
      */
     public OwnersStatus change(List<NodeAddress> owners, Deadline deadline) {
         requireLead();
         begin(deadline);
         try {
-            LeaseEpoch lease = requireLead(); // it may have been lost while another change was made
+            LeaseEpoch lease = requireLead(); // the lease may have been lost while waiting for the lock
             Look look = look();
             Committed now = look.now();
-            if (now == null) throw new LynseException(new LynseError.Unavailable("no owner of the cluster's metadata answers", ASK));
+            if (now == null) throw new LynseException(new LynseError.Unavailable("no metadata owner responds", ASK));
             make(OwnerChoice.of(owners, now, nodes(), look.heard()), lease, deadline);
             look();
             return status;
@@ -104,14 +103,14 @@ public final class OwnerKeeper implements AutoCloseable {
         return leads.get().orElseThrow(() -> new LynseException(new LynseError.Unavailable("no active coordinator leader is available", ASK)));
     }
 
-    /** Takes the lock, or says that it is taken. */
+    /** Acquires the change lock, or fails at the deadline. */
     private void begin(Deadline deadline) {
         try {
             if (changing.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) return;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
-        throw new LynseException(new LynseError.Unavailable("another change of the metadata's owners is being made", ASK));
+        throw new LynseException(new LynseError.Unavailable("another change of the metadata owners is in progress", ASK));
     }
 
     private void keep() {
@@ -123,20 +122,20 @@ public final class OwnerKeeper implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             } catch (LynseException failed) {
-                log.atWarn().addKeyValue("reason", failed.error().message()).log("the owners of the cluster's metadata could not be repaired yet");
+                log.atWarn().addKeyValue("reason", failed.error().message()).log("failed to repair the metadata owners; will retry");
             } catch (RuntimeException failed) {
-                // Without this thread a lost disk would stay lost, and nobody would know.
-                log.atError().setCause(failed).log("the owners of the cluster's metadata could not be looked at");
+                // This thread must survive, or a lost disk would go unreported and unrepaired.
+                log.atError().setCause(failed).log("unexpected error in metadata owner controller");
             }
         }
     }
 
     private void lookAndMend() {
         try {
-            Optional<LeaseEpoch> lease = leads.get(); // before the look: what was seen under one lease is not done under the next
+            Optional<LeaseEpoch> lease = leads.get(); // read before polling, so that an observation is never acted on in a later lease epoch
             OwnerChange change = look().finding().change();
             if (change == null || lease.isEmpty()) return;
-            log.atWarn().addKeyValue("owners", change.expected()).addKeyValue("next", change.wanted()).log("the owners of the cluster's metadata are repaired");
+            log.atWarn().addKeyValue("owners", change.expected()).addKeyValue("next", change.wanted()).log("repairing the metadata owners");
             make(change, lease.get(), Deadline.after(CHANGE));
             look();
         } finally {
@@ -151,7 +150,7 @@ public final class OwnerKeeper implements AutoCloseable {
         Map<String, OwnerState> heard = ask(nodes);
         Committed now = Committed.newest(image.get().clusterId(), heard.values()).orElse(known);
         if (now == null) {
-            status = new OwnersStatus(List.of(), List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "no owner of the cluster's metadata answers")), List.of());
+            status = new OwnersStatus(List.of(), List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "no metadata owner responds")), List.of());
             return new Look(null, heard, new OwnerRepair.Finding(status.troubles(), null));
         }
         known = now;
@@ -165,8 +164,8 @@ public final class OwnerKeeper implements AutoCloseable {
         OwnersStatus before = told;
         told = now;
         if (!now.troubles().equals(before.troubles())) {
-            if (now.degraded()) log.atWarn().addKeyValue("reasons", now.troubles().stream().map(Problem::message).toList()).log("the cluster's metadata is degraded");
-            else log.atInfo().log("the owners of the cluster's metadata are well again");
+            if (now.degraded()) log.atWarn().addKeyValue("reasons", now.troubles().stream().map(Problem::message).toList()).log("cluster metadata is degraded");
+            else log.atInfo().log("all metadata owners are healthy again");
         }
         if (!now.warnings().equals(before.warnings())) now.warnings().forEach(log::warn);
     }
@@ -205,18 +204,18 @@ public final class OwnerKeeper implements AutoCloseable {
                 at(owner, nodes).change(change.expected(), change.wanted(), lease, deadline);
                 return;
             } catch (LynseException next) {
-                // Whoever is asked second may find the owners half way: what the first one said is the reason, unless it may go on.
+                // A later owner may see the change half applied. Report the first error, unless the change may still complete.
                 if (next.error() instanceof LynseError.OutcomeUnknown) throw next;
                 if (!(next.error() instanceof LynseError.Unavailable)) throw failed != null ? failed : next;
                 if (failed == null) failed = next;
             }
         }
-        throw failed != null ? failed : new LynseException(new LynseError.Unavailable("no owner of the cluster's metadata is known", ASK));
+        throw failed != null ? failed : new LynseException(new LynseError.Unavailable("no metadata owner is known", ASK));
     }
 
     private OwnerClient at(OwnerState.Owner owner, Set<NodeAddress> nodes) {
         return nodes.stream().filter(node -> node.grpcAddress().equals(owner.address())).findFirst().map(clients)
-                .orElseThrow(() -> new LynseException(new LynseError.Unavailable("the owner at " + owner.address() + " is no node of this cluster's configuration", ASK)));
+                .orElseThrow(() -> new LynseException(new LynseError.Unavailable("the metadata owner at " + owner.address() + " is not a known node of this cluster", ASK)));
     }
 
     @Override

@@ -12,16 +12,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wrong with the owners, and the next change that mends something. One change at a time, and only while a majority is well: it is they
- * who decide the change. An owner that is only silent stays one, for it catches up by itself when it is back.
+ * Diagnoses the metadata owners and selects the next repair.
+ *
+ * <p>Changes are made one at a time, and only while a majority is healthy, because a quorum must commit them. An unresponsive owner is not replaced, because it catches up when it returns.
  */
 final class OwnerRepair {
 
     private OwnerRepair() {}
 
     /**
-     * @param troubles for people; none: all is well
-     * @param change   null: there is nothing to do, or nothing can be done from here
+     * The diagnosis.
+     *
+     * @param troubles the problems, for operators; empty if all owners are healthy
+     * @param change the next repair, or null if none is needed or possible
      */
     record Finding(List<Problem> troubles, @Nullable OwnerChange change) {
         Finding {
@@ -30,9 +33,11 @@ final class OwnerRepair {
     }
 
     /**
-     * @param now     who the owners are, as far as anybody knows
-     * @param heard   every node that answered, by the address of its gRPC
-     * @param addable addresses of nodes that may become owners where one is missing, the best first
+     * Diagnoses the owners.
+     *
+     * @param now the last known membership
+     * @param heard the state of every responding node, by gRPC address
+     * @param addable the gRPC addresses of nodes that may become owners, in order of preference
      */
     static Finding decide(Committed now, Map<String, OwnerState> heard, List<String> addable) {
         Map<OwnerState.Owner, OwnerCondition> conditions = new LinkedHashMap<>();
@@ -40,13 +45,13 @@ final class OwnerRepair {
         var troubles = new ArrayList<Problem>();
         conditions.forEach((owner, condition) -> trouble(owner, condition, now.isSingle()).ifPresent(troubles::add));
         boolean incomplete = now.owners().size() % 2 == 0;
-        if (incomplete) troubles.add(new Problem(ProblemCode.OWNER_MISSING, "there are " + now.owners().size() + " owners of the metadata, an even number: one is missing"));
+        if (incomplete) troubles.add(new Problem(ProblemCode.OWNER_MISSING, "there are " + now.owners().size() + " metadata owners, an even number: one is missing"));
         long well = conditions.values().stream().filter(OwnerCondition.Well.class::isInstance).count();
         if (well <= now.owners().size() / 2) {
             long lost = conditions.values().stream().filter(OwnerRepair::isLost).count();
             boolean forGood = now.owners().size() - lost <= now.owners().size() / 2;
             if (!now.isSingle()) {
-                troubles.add(new Problem(ProblemCode.METADATA_NO_QUORUM, "no majority of the owners of the metadata is well: nothing can be changed, what is known is still served"
+                troubles.add(new Problem(ProblemCode.METADATA_NO_QUORUM, "a majority of the metadata owners is not healthy: the metadata cannot be changed, but known collections are still served"
                         + (forGood ? ". " + MetadataRecovery.AFTER_LOST_MAJORITY : "")));
             }
             return new Finding(troubles, null);
@@ -64,16 +69,16 @@ final class OwnerRepair {
 
     private static Optional<Problem> trouble(OwnerState.Owner owner, OwnerCondition condition, boolean single) {
         String whose = "the metadata owner at " + owner.address() + " (node " + owner.node() + ") ";
-        String lost = single ? ": the only copy of the metadata is lost. Nothing is formed anew by itself. Stop the coordinators and run " + MetadataRecovery.COMMAND : "";
+        String lost = single ? ": this was the only copy of the metadata, and it is not recreated automatically. Stop the coordinators and run " + MetadataRecovery.COMMAND : "";
         return switch (condition) {
             case OwnerCondition.Well _ -> Optional.empty();
-            case OwnerCondition.Silent _ -> Optional.of(new Problem(ProblemCode.OWNER_UNRESPONSIVE, whose + "does not answer: start it, or open that port"
-                    + (single ? "" : "; if it is lost for good, name another with bin/lynse cluster change-owners")));
-            case OwnerCondition.Ended _ -> Optional.of(new Problem(ProblemCode.OWNER_STOPPED, whose + "has ended its part in it: restart that node"));
-            case OwnerCondition.Emptied _ -> Optional.of(new Problem(ProblemCode.OWNER_DATA_LOST, whose + "has lost its copy" + lost));
-            case OwnerCondition.Replaced(var by, _) -> Optional.of(new Problem(ProblemCode.OWNER_DATA_LOST, whose + "was replaced by node " + by.node() + ", whose disk has no copy" + lost));
-            case OwnerCondition.Moved(var to) -> Optional.of(new Problem(ProblemCode.OWNER_MOVED, whose + "is at " + to.address() + " now"));
-            case OwnerCondition.Wrong(String why) -> Optional.of(new Problem(ProblemCode.OWNER_MISMATCH, whose + "is not there: " + why));
+            case OwnerCondition.Silent _ -> Optional.of(new Problem(ProblemCode.OWNER_UNRESPONSIVE, whose + "does not respond: start it, or open that port"
+                    + (single ? "" : "; if it is permanently lost, replace it with bin/lynse cluster change-owners")));
+            case OwnerCondition.Ended _ -> Optional.of(new Problem(ProblemCode.OWNER_STOPPED, whose + "has stopped its Raft server: restart that node"));
+            case OwnerCondition.Emptied _ -> Optional.of(new Problem(ProblemCode.OWNER_DATA_LOST, whose + "has lost its metadata" + lost));
+            case OwnerCondition.Replaced(var by, _) -> Optional.of(new Problem(ProblemCode.OWNER_DATA_LOST, whose + "was replaced by node " + by.node() + ", which has no metadata" + lost));
+            case OwnerCondition.Moved(var to) -> Optional.of(new Problem(ProblemCode.OWNER_MOVED, whose + "has moved to " + to.address() + ""));
+            case OwnerCondition.Wrong(String why) -> Optional.of(new Problem(ProblemCode.OWNER_MISMATCH, whose + "is not at its address: " + why));
         };
     }
 
@@ -81,20 +86,20 @@ final class OwnerRepair {
         return switch (condition) {
             case OwnerCondition.Replaced(var by, boolean knowsGroup) -> Optional.of(OwnerChange.swap(now, owner, by, !knowsGroup));
             case OwnerCondition.Moved(var to) -> Optional.of(OwnerChange.swap(now, owner, to, false));
-            // Under its old id it would never catch up: it leaves, and comes again where an owner is missing then.
+            // It could never catch up under its existing membership. Remove it now; the next repair adds an owner again.
             case OwnerCondition.Emptied _ -> Optional.of(OwnerChange.swap(now, owner, null, false));
             case OwnerCondition.Well _, OwnerCondition.Silent _, OwnerCondition.Ended _, OwnerCondition.Wrong _ -> Optional.empty();
         };
     }
 
-    /** An even number is always a change that did not get through, or an owner that left to come again: nobody may ask for one. */
+    /** Adds an owner to restore an odd number. Operators cannot choose an even number, so one always results from an incomplete change or repair. */
     private static Optional<OwnerChange> completed(Committed now, Map<String, OwnerState> heard, List<String> addable) {
         for (String address : addable) {
             OwnerState there = heard.get(address);
             if (there == null) continue;
             var candidate = new OwnerState.Owner(there.node(), address);
             if (now.has(candidate) || (there.group() != null && !now.group().equals(there.group()))) continue;
-            // Raft ended where an owner has left; told of the group once more, the node waits for it again.
+            // A removed owner has stopped Raft, and must join the group again.
             return Optional.of(OwnerChange.swap(now, null, candidate, there.group() == null || there.closed()));
         }
         return Optional.empty();

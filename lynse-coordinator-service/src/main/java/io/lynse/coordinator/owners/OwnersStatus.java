@@ -15,19 +15,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the owners were at the last look.
+ * The status of the metadata owners at the last poll.
  *
- * @param owners   none: nobody told who they are
- * @param troubles none: all is well
- * @param warnings what is not wrong, but whoever runs the cluster should know
+ * @param owners the owners; empty if no node reported the membership
+ * @param troubles the problems; empty if all owners are healthy
+ * @param warnings conditions that are not failures, but that an operator should know about
  */
 public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<String> warnings) {
 
     static final OwnersStatus UNKNOWN = new OwnersStatus(List.of(), List.of(), List.of());
 
     /**
-     * @param uri    null: its address is none of the cluster's nodes'
-     * @param answer node id of whoever answers there; null: nobody
+     * The status of one owner.
+     *
+     * @param uri the owner's URI, or null if its address matches no node of the cluster
+     * @param answer the id of the node that responds at the address, or null if none does
      */
     public record Seen(String address, @Nullable String uri, NodeId node, @Nullable NodeId answer, RaftRole role) {}
 
@@ -37,7 +39,12 @@ public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<Strin
         warnings = List.copyOf(warnings);
     }
 
-    /** @param configured whom this coordinator's configuration names @param nodes whose address of gRPC it is */
+    /**
+     * Builds the status from a poll.
+     *
+     * @param configured the owners in this coordinator's configuration
+     * @param nodes resolves a gRPC address to a node
+     */
     static OwnersStatus of(
             Committed now, List<Problem> troubles, Map<String, OwnerState> heard, List<NodeAddress> configured, Function<String, @Nullable NodeAddress> nodes) {
         var seen = new ArrayList<Seen>();
@@ -54,8 +61,8 @@ public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<Strin
         Set<String> committed = now.owners().stream().map(OwnerState.Owner::address).collect(Collectors.toCollection(TreeSet::new));
         Set<String> listed = configured.stream().map(NodeAddress::grpcAddress).collect(Collectors.toCollection(TreeSet::new));
         if (!listed.equals(committed)) {
-            warnings.add("the owners of the metadata are " + committed + " (gRPC); the configuration names " + listed
-                    + ", which changes nothing: POST /cluster/change-owners does");
+            warnings.add("the metadata owners are " + committed + " (gRPC addresses), but the configuration lists " + listed
+                    + "; the configuration does not affect an existing cluster: use POST /cluster/change-owners to change the owners");
         }
         return warnings;
     }

@@ -1,4 +1,4 @@
-/** Who keeps the cluster's metadata while the cluster runs: sees what became of each owner, replaces a lost disk, and changes the owners on command. */
+/** Manages the metadata owners of a running cluster: monitors them, replaces an owner that lost its disk, and applies operator changes. */
 @NullMarked
 package io.lynse.coordinator.owners;
 

@@ -4,23 +4,26 @@ import io.lynse.http.auth.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How coordinators know each other. All of a cluster have its shard key, and clients do not have it; where there is none, whoever may call the
- * coordinator at all is believed, as by the shards.
+ * The keys with which coordinators authenticate each other. All coordinators have the shard API key, and clients do not. Without a shard key, any caller of the public API is trusted, as on shard nodes.
  *
- * @param api   sent to the public port of others; null: none
- * @param shard those of the shard nodes
+ * @param api the key for the public port of other coordinators, or null if there is none
+ * @param shard the shard API keys
  */
 public record CoordinatorKeys(@Nullable String api, ApiKeys shard) {
 
-    /** Carries the shard key between coordinators, beside the key of the port. */
+    /** The header that carries the shard key between coordinators, in addition to the public API key. */
     public static final String HEADER = "X-Lynse-Coordinator-Key";
 
-    /** @param given what the header said; null: nothing */
+    /**
+     * Returns whether a header value authenticates a coordinator.
+     *
+     * @param given the header value, or null if it is absent
+     */
     public boolean proves(@Nullable String given) {
         return shard.letIn(given);
     }
 
-    /** No key. */
+    /** Omits the key values. */
     @Override
     public String toString() {
         return "CoordinatorKeys[api=" + (api == null ? "none" : "set") + ", shard=" + shard + "]";

@@ -6,21 +6,21 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which coordinator does a request: any, or the leading one. */
+/** Decides whether a request is handled locally or forwarded to the leader. */
 public final class ForwardPolicy {
 
-    /** Sent along with what is forwarded; whoever gets it and does not lead either does not forward again (wire contract 11.3). */
+    /** The header that marks a forwarded request. A standby never forwards such a request again. */
     public static final String PROXIED = "X-Lynse-Coordinator-Proxy";
 
-    /** What {@link #PROXIED} says in the answer of one that got it and did nothing. */
+    /** The value of {@link #PROXIED} in the response of a coordinator that did not execute a forwarded request. */
     public static final String NOT_DONE = "not done";
 
-    /** In the answer to what was sent on: the meta epoch of the image there after it was done. */
+    /** The response header with the meta epoch of the leader's image after it executed a forwarded request. */
     public static final String META_EPOCH = "X-Lynse-Meta-Epoch";
 
     public static final LynseError CANNOT_PROXY = new LynseError.Unavailable("coordinator is standby and cannot proxy this request", Duration.ofSeconds(1));
 
-    /** Creates, drops and changes; all else any coordinator does by its own image. */
+    /** The routes that create, drop or alter. Any coordinator serves the other data routes from its own image. */
     private static final Set<String> CONTROL = Set.of("/create_database", "/drop_database", "/delete_database", "/required_collection", "/drop_collection",
             "/update_collection_description", "/update_description", "/build_index", "/remove_index",
             "/create_vector_field", "/build_vector_field_index", "/remove_vector_field_index");
@@ -36,28 +36,33 @@ public final class ForwardPolicy {
 
         record Refused(LynseError error) implements Decision {}
 
-        /** Somebody may lead soon. */
+        /** There is no leader now, but there may be one soon. */
         record NoLeader() implements Decision {}
     }
 
-    /** Whether the leading coordinator alone does it. @param path as it was sent */
+    /**
+     * Returns whether only the leader may execute requests for this path.
+     *
+     * @param path the raw request path
+     */
     public static boolean isControl(String path) {
         return CONTROL.contains(path) || path.startsWith(OPERATOR);
     }
 
     /**
-     * What to do with a control request.
-     * @param self    this coordinator's address
-     * @param leads   whether it leads
-     * @param leader  whose lease runs; null: nobody's
-     * @param proxied whether it comes from another coordinator
+     * Decides what to do with a control request.
+     *
+     * @param self this coordinator's address
+     * @param leads whether this coordinator is the leader
+     * @param leader the holder of the current lease, or null if there is none
+     * @param proxied whether another coordinator forwarded the request
      */
     public static Decision decide(String self, boolean leads, LeaseStatus.@Nullable Leader leader, boolean proxied) {
         if (leads) return new Decision.Here();
         if (proxied) return new Decision.Refused(CANNOT_PROXY);
-        // Its own lease that ran out, or a leader that has not said yet where it is.
+        // This coordinator's own lease has expired, or the leader has not announced its address yet.
         if (leader == null || leader.self() || leader.uri().isEmpty()) return new Decision.NoLeader();
-        // Two coordinators under one address: it would come back here.
+        // If two coordinators share an address, the request would loop back here.
         return leader.uri().equals(self) ? new Decision.Refused(CANNOT_PROXY) : new Decision.ToLeader(leader.uri());
     }
 }

@@ -16,28 +16,31 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/** Sends a request on to the leading coordinator and brings its answer back as it is. */
+/** Forwards a request to the leader coordinator and returns its response unchanged. */
 public final class Forwarder {
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
 
     /**
-     * @param target  path and query
-     * @param headers the caller's own, its key among them
+     * A request to forward.
+     *
+     * @param target the path and query
+     * @param headers the client's headers, including its API key
      */
     public record Request(String method, String target, Map<String, String> headers, byte[] body) {}
 
     private Forwarder() {}
 
     /**
-     * @param trust  whose certificates are believed
-     * @return empty: nobody listens there, or it does not lead any more; nothing was done
-     * @throws LynseException OutcomeUnknown: it was sent, and no answer came back in time
+     * Forwards one request.
+     *
+     * @param trust verifies the leader's TLS certificate
+     * @return the response, or empty if the request was not executed because the connection failed or the target is no longer the leader
+     * @throws LynseException OutcomeUnknown if the request was sent but no response arrived in time
      */
     public static Optional<HttpResponse<byte[]>> forward(String leader, Request request, Deadline deadline, SSLContext trust) {
         var out = build(leader, request).timeout(Duration.ofNanos(Math.max(1, deadline.remainingNanos())));
-        // A client of its own each time, and so a fresh connection: one that was kept may be closed by now, and then nobody could tell whether
-        // the request was sent. What is forwarded is rare enough for that.
+        // Use a new client, and thus a new connection, each time. If a pooled connection had been closed, it would be unknown whether the request was sent. Forwarded requests are rare, so the cost is acceptable.
         try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX).sslContext(trust).build()) {
             HttpResponse<byte[]> answer = client.send(out.build(), HttpResponse.BodyHandlers.ofByteArray());
             return answer.headers().firstValue(ForwardPolicy.PROXIED).filter(ForwardPolicy.NOT_DONE::equals).isPresent() ? Optional.empty() : Optional.of(answer);
@@ -45,17 +48,17 @@ public final class Forwarder {
             return Optional.empty();
         } catch (IOException broken) {
             String distrust = Distrust.reason(broken);
-            if (distrust != null) throw new LynseException(new LynseError.Unavailable("the leading coordinator at " + leader + ": " + distrust, Duration.ofSeconds(1)), broken);
-            throw new LynseException(new LynseError.OutcomeUnknown("the leading coordinator at " + leader + " was sent this request and did not answer: " + broken), broken);
+            if (distrust != null) throw new LynseException(new LynseError.Unavailable("cannot forward the request to the leader coordinator at " + leader + ": " + distrust, Duration.ofSeconds(1)), broken);
+            throw new LynseException(new LynseError.OutcomeUnknown("the request was forwarded to the leader coordinator at " + leader + ", but no response arrived: " + broken), broken);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator stopped while the one at " + leader + " was at work"), stopped);
+            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator shut down while the leader at " + leader + " was executing the request"), stopped);
         }
     }
 
     private static HttpRequest.Builder build(String leader, Request request) {
         if (URI.create(leader).getHost() == null) {
-            throw new LynseException(new LynseError.Unavailable("Cannot forward the request: the leading coordinator's"
+            throw new LynseException(new LynseError.Unavailable("Cannot forward the request: the leader coordinator's"
                     + " --coordinator-uri " + leader + " has no valid DNS host name. Use one without underscores.",
                     Duration.ofSeconds(1)));
         }

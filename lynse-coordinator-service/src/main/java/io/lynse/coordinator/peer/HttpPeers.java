@@ -13,18 +13,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the other coordinators by their own HTTP port. A message that cannot be delivered at once is lost: its sender asks again. */
+/** Sends messages to the HTTP port of other coordinators. An undeliverable message is dropped, and its sender repeats it later. */
 public final class HttpPeers implements Peers, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpPeers.class);
 
-    /** Where a coordinator hears the others. */
+    /** The route on which a coordinator receives peer messages. */
     public static final String PATH = "/internal/coordinator";
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
-    /** On their way at one time, to a coordinator that hangs; what comes beyond is lost. */
+    /** Limits the messages in flight if a coordinator hangs. Further messages are dropped. */
     private static final int UNDER_WAY_MAX = 64;
 
     private final String self;
@@ -34,9 +34,11 @@ public final class HttpPeers implements Peers, AutoCloseable {
     private final HttpClient client;
 
     /**
-     * @param self   this coordinator's address: nothing is sent there
-     * @param status who is there, and who leads
-     * @param tls    whose certificates are believed
+     * Creates the client.
+     *
+     * @param self this coordinator's address, to which nothing is sent
+     * @param status supplies the live coordinators and the leader
+     * @param tls verifies the certificates of other coordinators
      */
     public HttpPeers(String self, Supplier<LeaseStatus> status, CoordinatorKeys keys, Tls tls) {
         this.self = self;
@@ -56,7 +58,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
         status.get().others().forEach(other -> send(other.uri(), message));
     }
 
-    /** Whatever a message names as its sender is an address only if a coordinator has announced it. */
+    /** The address comes from a message, so it is used only if a coordinator has announced it. */
     @Override
     public void to(String uri, Message message) {
         if (status.get().others().stream().anyMatch(other -> other.uri().equals(uri))) send(uri, message);
@@ -69,15 +71,15 @@ public final class HttpPeers implements Peers, AutoCloseable {
             request = request(uri, message);
         } catch (IllegalArgumentException noAddress) {
             underWay.release();
-            log.atWarn().addKeyValue("coordinator", uri).addKeyValue("reason", noAddress.getMessage()).log("a coordinator announced an address that is none");
+            log.atWarn().addKeyValue("coordinator", uri).addKeyValue("reason", noAddress.getMessage()).log("a coordinator announced an invalid address");
             return;
         }
         client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).whenComplete((answer, failure) -> {
             underWay.release();
-            if (failure != null) log.atDebug().addKeyValue("coordinator", uri).addKeyValue("reason", failure.toString()).log("a coordinator was not told");
+            if (failure != null) log.atDebug().addKeyValue("coordinator", uri).addKeyValue("reason", failure.toString()).log("failed to send a message to a coordinator");
             else if (answer.statusCode() / 100 != 2) {
                 log.atWarn().addKeyValue("coordinator", uri).addKeyValue("status", answer.statusCode())
-                        .log("a coordinator does not listen to this one: all of a cluster need the same --api-key and --shard-api-key");
+                        .log("a coordinator rejected a message; all coordinators need the same --api-key and --shard-api-key");
             }
         });
     }

@@ -5,14 +5,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code /required_collection} creates a collection or opens it, and clients send it before they do anything with one. */
+/** Inspects {@code /required_collection} requests, which open or create a collection. Clients send one before they use any collection. */
 public final class OpenRequest {
 
     public static final String PATH = "/required_collection";
 
     private OpenRequest() {}
 
-    /** Whether it opens a collection that the image knows, which changes nothing and needs no leader. */
+    /** Returns whether the request only opens a collection in the image, which changes nothing and needs no leader. */
     public static boolean onlyOpens(byte[] body, ClusterImage image) {
         JsonNode in;
         try {

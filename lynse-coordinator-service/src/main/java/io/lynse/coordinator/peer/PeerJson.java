@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@link Message} as a JSON object: {@code kind}, {@code group}, and what belongs to the kind. Kinds that are not known here come from a newer release. */
+/** Encodes a {@link Message} as a JSON object with {@code kind}, {@code group} and the fields of that kind. An unknown kind comes from a newer release. */
 public final class PeerJson {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -31,18 +31,22 @@ public final class PeerJson {
                 var list = out.put("kind", "asked").put("by", by).putArray("uris");
                 uris.forEach(list::add);
             }
-            case Message.ForWatch(_, GroupWatch.Event own) -> throw new IllegalArgumentException("coordinators do not tell each other of " + own);
+            case Message.ForWatch(_, GroupWatch.Event own) -> throw new IllegalArgumentException("not a message for other coordinators: " + own);
         }
         return JSON.writeValueAsBytes(out);
     }
 
-    /** @throws LynseException InvalidArgument, naming the field */
+    /**
+     * Decodes a message.
+     *
+     * @throws LynseException InvalidArgument with the name of the invalid field
+     */
     public static Message message(byte[] body) {
         JsonNode in;
         try {
             in = JSON.readTree(body);
         } catch (JacksonException none) {
-            throw new LynseException(LynseError.invalid("body", "no JSON: " + none.getOriginalMessage()), none);
+            throw new LynseException(LynseError.invalid("body", "invalid JSON: " + none.getOriginalMessage()), none);
         }
         var group = new ShardGroupId(text(in, "group"));
         String kind = text(in, "kind");
@@ -52,21 +56,21 @@ public final class PeerJson {
             case "reached" -> new Message.ForWatch(group, new GroupWatch.Event.ReachedByOther(text(in, "uri")));
             case "met" -> new Message.ForWatch(group, new GroupWatch.Event.MetByOther(text(in, "uri"), new NodeId(text(in, "node_id"))));
             case "asked" -> new Message.ForWatch(group, new GroupWatch.Event.Asked(text(in, "by"), texts(in, "uris")));
-            default -> throw wrong("kind", "unknown here: " + kind);
+            default -> throw wrong("kind", "unknown message kind: " + kind);
         };
     }
 
     private static String text(JsonNode in, String field) {
         JsonNode value = in.path(field);
-        if (!value.isString() || value.stringValue().isBlank()) throw wrong(field, "expected a text");
+        if (!value.isString() || value.stringValue().isBlank()) throw wrong(field, "expected a string");
         return value.stringValue();
     }
 
     private static List<String> texts(JsonNode in, String field) {
-        if (!in.path(field).isArray()) throw wrong(field, "expected a list of texts");
+        if (!in.path(field).isArray()) throw wrong(field, "expected a list of strings");
         var texts = new ArrayList<String>();
         for (JsonNode value : in.path(field)) {
-            if (!value.isString()) throw wrong(field, "expected a list of texts");
+            if (!value.isString()) throw wrong(field, "expected a list of strings");
             texts.add(value.stringValue());
         }
         return texts;

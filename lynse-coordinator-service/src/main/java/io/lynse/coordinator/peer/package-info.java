@@ -1,4 +1,4 @@
-/** The other coordinators: what they tell each other, and requests that are the leading one's to do. */
+/** Communication between coordinators: peer messages, and forwarding of requests to the leader. */
 @NullMarked
 package io.lynse.coordinator.peer;
 

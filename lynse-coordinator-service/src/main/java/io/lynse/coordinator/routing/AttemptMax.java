@@ -3,10 +3,10 @@ package io.lynse.coordinator.routing;
 import java.time.Duration;
 
 /**
- * Longest time that one member has for its answer.
+ * The timeouts for a single attempt of a read.
  *
- * @param usual while somebody may still be asked after it
- * @param last  when nobody will be
+ * @param usual the timeout if another attempt can follow
+ * @param last the timeout of the last attempt
  */
 public record AttemptMax(Duration usual, Duration last) {
 

@@ -17,10 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/**
- * Calls shard groups. What fails in a way that may go better elsewhere or later is tried again within the request's deadline: a promotion may
- * be due. {@link ReadAttempts} and {@link WriteAttempts} say who is asked, and how often.
- */
+/** The entry point for calls to shard groups. Retryable failures are retried within the request's deadline, which lets a request outlast a failover. {@link ReadAttempts} and {@link WriteAttempts} define the retry policies. */
 public final class GroupCalls implements AutoCloseable {
 
     private final Reach reach;
@@ -39,30 +36,33 @@ public final class GroupCalls implements AutoCloseable {
         this.rows = new MirroredReads(reach, threads, System::nanoTime);
     }
 
-    /** One call of one node, in the epoch the image names. */
+    /** One call to the primary, fenced by the epoch in the image. */
     public interface Attempt<T> extends PrimaryCalls.Attempt<T> {}
 
-    /** One call of one member, that may answer if it is confirmed. */
+    /** One read from a member, with the confirmation that the fence requires. */
     public interface ReadAttempt<T> extends GroupReads.Attempt<T> {}
 
     /**
-     * @param reading    who may answer; is told when nobody confirmed the answer
-     * @throws LynseException what a member answered; Unavailable naming the group if none can be asked
+     * Reads from a group, with retries.
+     *
+     * @param reading the read options; also records if the result could not be confirmed
+     * @throws LynseException a member's error; or Unavailable, with the group's name, if no member can be reached
      */
     public <T> T read(ShardGroupId group, AttemptMax attemptMax, Reading reading, Deadline deadline, ReadAttempt<T> attempt) {
         return reads.read(group, attemptMax, reading, deadline, attempt);
     }
 
     /**
-     * Offers a search that was answered to be answered by replicas, too ({@link MirroredReads}). Does not wait.
-     * @param took    until it was answered
-     * @param attempt for a small answer, and without anything that is freed with its request
+     * Offers a completed search for repetition on replicas; see {@link MirroredReads}. Does not block.
+     *
+     * @param took the duration of the original search
+     * @param attempt must request a small result, and must not use memory that is freed with the original request
      */
     public void mirrorSearch(List<ShardGroupId> groups, Duration took, ReadAttempt<?> attempt) {
         searches.offer(groups, took, attempt);
     }
 
-    /** As {@link #mirrorSearch}, for reads of rows: there may be a thousand of them for each search. */
+    /** Like {@link #mirrorSearch}, for row reads. They are throttled separately, because they can far outnumber searches. */
     public void mirrorRead(ShardGroupId group, Duration took, ReadAttempt<?> attempt) {
         rows.offer(List.of(group), took, attempt);
     }
@@ -71,7 +71,7 @@ public final class GroupCalls implements AutoCloseable {
         return reads.counts();
     }
 
-    /** For what only a primary does, beside writing. */
+    /** Runs a call other than a write on the primary, with retries. */
     public <T> T onPrimary(ShardGroupId group, Duration attemptMax, Deadline deadline, Attempt<T> attempt) {
         return writes.until(group, attemptMax, deadline, _ -> false, done(attempt));
     }
@@ -81,32 +81,34 @@ public final class GroupCalls implements AutoCloseable {
     }
 
     /**
-     * Also a group that has no room for the write is asked again, as other groups may have taken their parts already; and one that did not
-     * answer, until the deadline, or until it may have forgotten what it took.
+     * Writes to a group's primary, with retries.
      *
-     * @param attempt the same in every try, write id included
-     * @throws LynseException what the group decided; Unavailable or Overloaded if it was definitely not done; OutcomeUnknown
+     * <p>An overloaded group is retried too, because other groups may already have applied their parts. An unanswered write is retried until the deadline, or until it may have left the group's deduplication window.
+     *
+     * @param attempt must send the same request, including its write id, every time
+     * @throws LynseException the group's rejection; Unavailable or Overloaded if the write was certainly not applied; OutcomeUnknown otherwise
      */
     public <T> T write(ShardGroupId group, Duration attemptMax, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
         return writes.until(group, attemptMax, deadline, _ -> false, attempt);
     }
 
     /**
-     * As {@link #write}, for whoever brings the group in line: what is missing there is not waited for, because nobody else would bring it.
-     * @throws LynseException as there; also NotFound
+     * Like {@link #write}, for the reconciler. A missing collection or database is not waited for, because only the reconciler would create it.
+     *
+     * @throws LynseException as for {@link #write}, and NotFound
      */
     public <T> T repair(ShardGroupId group, Duration attemptMax, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
         return writes.until(group, attemptMax, deadline, error -> error instanceof LynseError.NotFound, attempt);
     }
 
-    /** What became of one of several calls. */
+    /** The outcome of one of several parallel calls. */
     public sealed interface Result<T> {
         record Done<T>(T value) implements Result<T> {}
 
         record Failed<T>(LynseError error) implements Result<T> {}
     }
 
-    /** Runs one call per item at the same time and waits for all. Results in the order of the items. */
+    /** Runs one call per item in parallel, and returns all results in item order. */
     public <I, T> List<Result<T>> inParallel(List<I> items, Function<I, T> call) {
         if (items.size() == 1) return List.of(result(items.getFirst(), call));
         var running = new ArrayList<Future<Result<T>>>(items.size());
@@ -116,7 +118,11 @@ public final class GroupCalls implements AutoCloseable {
         return results;
     }
 
-    /** As {@link #inParallel}, for calls that are no use unless all succeed. @throws LynseException the first failure in the order of the items */
+    /**
+     * Like {@link #inParallel}, but requires every call to succeed.
+     *
+     * @throws LynseException the first failure in item order
+     */
     public <I, T> List<T> all(List<I> items, Function<I, T> call) {
         var values = new ArrayList<T>(items.size());
         for (Result<T> result : inParallel(items, call)) {
@@ -140,10 +146,10 @@ public final class GroupCalls implements AutoCloseable {
         try {
             return future.get();
         } catch (ExecutionException bug) {
-            throw new IllegalStateException("a call to a shard group failed in an unforeseen way", bug.getCause());
+            throw new IllegalStateException("unexpected error in a call to a shard group", bug.getCause());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            return new Result.Failed<>(new LynseError.OutcomeUnknown("this coordinator is stopping"));
+            return new Result.Failed<>(new LynseError.OutcomeUnknown("this coordinator is shutting down"));
         }
     }
 

@@ -19,10 +19,10 @@ import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Attempt after attempt at the members of a group, until one has answered (the decisions are {@link ReadAttempts}). */
+/** Runs the retry loop of a read from one group. {@link ReadAttempts} makes the decisions. */
 final class GroupReads {
 
-    /** Who did not answer its last probe is given that long: others wait behind it. */
+    /** The timeout for a member that missed its last probe, so that it does not delay trying the others. */
     private static final Duration SILENT_MAX = Duration.ofSeconds(1);
 
     private final Reach reach;
@@ -38,7 +38,7 @@ final class GroupReads {
         this.patience = patience;
     }
 
-    /** One call of one node. */
+    /** One call to one node. */
     interface Attempt<T> {
         T run(ShardClient node, ReadFence fence, Deadline deadline);
     }
@@ -47,7 +47,11 @@ final class GroupReads {
         return counts;
     }
 
-    /** @throws LynseException what a member answered; NotFound if what is read was dropped; Unavailable naming the group if none does */
+    /**
+     * Reads from the group.
+     *
+     * @throws LynseException a member's error; NotFound if the collection was dropped; Unavailable, with the group's name, if no member responds
+     */
     <T> T read(ShardGroupId id, AttemptMax attemptMax, Reading reading, Deadline deadline, Attempt<T> attempt) {
         try (var request = reach.slow().begin(id)) {
             return read(id, attemptMax, reading, deadline, attempt, request);
@@ -89,22 +93,21 @@ final class GroupReads {
                     }
                 }
                 case Next.Wait() -> {
-                    failure = new LynseError.Unavailable(group.primary().uri() + " was not seen yet", Duration.ofSeconds(1));
+                    failure = new LynseError.Unavailable(group.primary().uri() + " has not joined the cluster yet", Duration.ofSeconds(1));
                     reach.suspicions().node(group.primary().uri());
                 }
             }
             request.failed(failure);
             attempts = attempts.after(asked);
-            // Nothing pauses an interrupted thread: it would ask as fast as it can.
-            // Who was promoted meanwhile may be the last active member, and not know it yet.
+            // A newly promoted primary may be the only in-sync member and may not know of its promotion yet, so allow it the promotion timeout. An interrupted thread stops, because it could not back off.
             boolean followed = !group.epoch().equals(begun);
             Deadline last = followed || isPromotionDue(group, failure) ? promoted : alone;
-            if (failure instanceof LynseError.DeadlineExceeded) last = deadline; // whoever was too slow is there
+            if (failure instanceof LynseError.DeadlineExceeded) last = deadline; // a slow member is still alive, so use the full deadline
             boolean over = last.passed() || Thread.currentThread().isInterrupted();
             if (over || !attempts.mayGoBetter(group, failure)) throw new LynseException(told(id, failure));
             confirmation.ask();
             counts.retried();
-            // Whoever was not asked yet is asked at once.
+            // Back off only after every member has been tried.
             image = attempts.isRound(group) ? reach.newerThan(image, pauses.after(failure, group.epoch()), last) : reach.image();
             if (WriteAttempts.isGone(failure, image)) throw new LynseException(failure);
         }
@@ -118,7 +121,7 @@ final class GroupReads {
 
     private <T> Outcome<T> ask(ShardGroupImage group, MemberImage member, ReadFence fence, Duration attemptMax, Deadline deadline, Attempt<T> attempt) {
         boolean silent = silent(member);
-        // Only a member that answered its last probe is given up when it stops to: another one can be asked instead.
+        // Abandon the call early only if a responsive member becomes unresponsive and another member can be tried.
         boolean replaceable = !silent && fence.confirmation() != Confirmation.ALL && group.activeMembers().size() > 1;
         boolean hurried = silent && group.activeMembers().size() > 1;
         Deadline within = deadline.atMost(hurried && attemptMax.compareTo(SILENT_MAX) > 0 ? SILENT_MAX : attemptMax);
@@ -128,7 +131,7 @@ final class GroupReads {
             return new Outcome.Answered<>(answer);
         } catch (LynseException failed) {
             reach.tell(group.id(), member.uri(), failed.error());
-            // That it was too slow is no news of a node that was given so little time.
+            // With a shortened timeout, a missed deadline means that the node is unavailable, not slow.
             boolean cut = hurried && failed.error() instanceof LynseError.DeadlineExceeded;
             return new Outcome.Failed<>(cut ? new LynseError.Unavailable(failed.error().message(), SILENT_MAX) : failed.error());
         }
@@ -144,7 +147,7 @@ final class GroupReads {
         return reach.suspicions().silent(member.uri());
     }
 
-    /** Whether waiting is worth while: another member can take over, and the failure is not the members' own word. */
+    /** Returns whether a failover may resolve the failure: another member can take over, and the error is not a missing collection. */
     private static boolean isPromotionDue(ShardGroupImage group, LynseError failure) {
         return group.activeMembers().size() > 1 && !(failure instanceof LynseError.NotFound);
     }

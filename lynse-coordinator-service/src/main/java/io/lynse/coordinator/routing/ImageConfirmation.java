@@ -7,7 +7,7 @@ import io.lynse.model.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Has the image confirmed when calls fail, one question at a time, and so knows whether a promotion can come ({@link MetadataContact}). Safe for use by several threads. */
+/** Refreshes the image with a confirmed read when calls fail, one read at a time. The outcome also shows whether a promotion is still possible; see {@link MetadataContact}. Thread-safe. */
 final class ImageConfirmation {
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
@@ -18,14 +18,18 @@ final class ImageConfirmation {
     private ClusterImage shown;
     private boolean asking;
 
-    /** @param detection after which silent metadata decides nothing */
+    /**
+     * Creates the refresher.
+     *
+     * @param detection how long the metadata owners may be unresponsive before promotions are considered impossible
+     */
     ImageConfirmation(MetadataAuthority authority, Duration detection) {
         this.authority = authority;
         this.detection = detection;
         this.shown = authority.image();
     }
 
-    /** A call was not answered, or its collection is not there: there may be another primary, or another collection of that name. Does not wait. */
+    /** Starts a refresh without waiting for it. A failed call can mean that the primary has changed, or that the collection was recreated. */
     synchronized void ask() {
         look();
         contact = contact.asked(System.nanoTime());
@@ -40,7 +44,7 @@ final class ImageConfirmation {
             authority.confirmed(Deadline.after(ANSWER_MAX));
             heard = true;
         } catch (LynseException nobody) {
-            // Whoever reads asks again.
+            // The next failed call triggers another refresh.
         } finally {
             answered(heard);
         }
@@ -56,8 +60,8 @@ final class ImageConfirmation {
         return contact.whyNoPromotion(detection, System.nanoTime());
     }
 
-    /** Also a change that is shown was decided. */
-    @SuppressWarnings("ReferenceEquality") // each change makes another image
+    /** A new image also proves that the metadata owners have a quorum. */
+    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     private void look() {
         ClusterImage now = authority.image();
         if (now == shown) return;

@@ -5,32 +5,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the owners of the metadata answer this coordinator, as far as it asked them. Times are nanoseconds of {@link System#nanoTime}.
+ * Tracks how long the metadata owners have not responded to this coordinator. Times are {@link System#nanoTime} values.
  *
- * @param askedAt the first of the requests that nothing was heard after; null: there is none
+ * @param askedAt the time of the oldest request since the last response, or null if there is none
  */
 public record MetadataContact(@Nullable Long askedAt) {
 
     public static final MetadataContact NONE_ASKED = new MetadataContact(null);
 
-    /** A command or a linearizable read is on its way. */
+    /** Records that a command or a linearizable read was sent. */
     public MetadataContact asked(long now) {
         return askedAt != null ? this : new MetadataContact(now);
     }
 
-    /** A quorum has answered, to whatever, or shown a change: a promotion can be decided. */
+    /** Records a response or a change from a quorum, which shows that a promotion can be committed. */
     public MetadataContact heard() {
         return NONE_ASKED;
     }
 
     /**
-     * Why no other primary can be promoted, for who waits for one.
+     * Returns why no promotion is possible, or empty if one may still happen.
      *
-     * @param detection after which a silent node counts as gone, and silent metadata likewise
-     * @return empty: one may still be
+     * @param detection how long the metadata owners may be unresponsive before they count as unavailable
      */
     public Optional<String> whyNoPromotion(Duration detection, long now) {
         if (askedAt == null || now - askedAt < detection.toNanos()) return Optional.empty();
-        return Optional.of("the metadata has not answered for " + Duration.ofNanos(now - askedAt).toMillis() + " ms, so no other primary can be promoted");
+        return Optional.of("the metadata owners have not responded for " + Duration.ofNanos(now - askedAt).toMillis() + " ms, so no new primary can be promoted");
     }
 }

@@ -19,27 +19,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Now and then has a read answered once more, by a replica of each of its groups; nobody waits for that. Replicas are else asked for nothing, and one that takes
- * over would load its indexes and compile its code while all clients wait for it. (MongoDB's replica sets do the same, by the same name.) One at a time with a long pause
- * behind it, so that it costs a replica little, however much is asked here. Each group has its own pause, which ends when the group changes: a cold replica's slow answer
- * must not keep another one cold that has just come back. Safe for use by several threads.
+ * Keeps replicas warm by occasionally repeating a read on one replica of each group, in the background. MongoDB has the same feature under the same name. Without it, a newly promoted replica would load its indexes and JIT-compile its code while all clients wait.
+ *
+ * <p>One read runs at a time, followed by a long pause, so the cost to a replica does not depend on the load. Each group has its own pause, which ends when the group changes. One slow, cold replica therefore cannot keep another one cold. Thread-safe.
  */
 final class MirroredReads {
 
-    /** What took longer is not asked twice: the cluster is busy, or cold itself. */
+    /** Slower reads are not mirrored, because the cluster is busy or cold. */
     private static final Duration QUICK = Duration.ofMillis(100);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
 
-    /** A cold replica's first answer takes seconds, and it needs several until it is warm. */
+    /** Caps the pause, because a cold replica's first read takes seconds and it needs several to warm up. */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
-    /** Times what the answer took. */
+    /** The pause as a multiple of the mirrored read's duration. */
     private static final int PAUSE = 39;
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
-    /** @param version of the group when its replica was asked */
+    /**
+     * A group's current pause.
+     *
+     * @param version the group's version at the time of the mirrored read
+     */
     private record Pause(long version, long endsNanos) {}
 
     private final Reach reach;
@@ -48,14 +51,22 @@ final class MirroredReads {
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<ShardGroupId, Pause> pauses = new ConcurrentHashMap<>();
 
-    /** @param nanos a clock like {@link System#nanoTime} */
+    /**
+     * Creates the sampler.
+     *
+     * @param nanos a monotonic clock such as {@link System#nanoTime}
+     */
     MirroredReads(Reach reach, Executor threads, LongSupplier nanos) {
         this.reach = reach;
         this.threads = threads;
         this.nanos = nanos;
     }
 
-    /** @param took until the read was answered */
+    /**
+     * Mirrors the read in the background if one is due.
+     *
+     * @param took the duration of the original read
+     */
     void offer(List<ShardGroupId> groups, Duration took, GroupReads.Attempt<?> read) {
         if (took.compareTo(QUICK) > 0 || groups.stream().noneMatch(this::isDue) || !running.compareAndSet(false, true)) return;
         try {
@@ -67,7 +78,7 @@ final class MirroredReads {
                 }
             });
         } catch (RejectedExecutionException closing) {
-            // No replica needs to be warm for this coordinator any more.
+            // The coordinator is shutting down.
         }
     }
 
@@ -93,11 +104,11 @@ final class MirroredReads {
                 .toList();
         if (replicas.isEmpty()) return;
         MemberImage replica = replicas.get(ThreadLocalRandom.current().nextInt(replicas.size()));
-        var fence = new ReadFence(id, group.epoch(), Confirmation.NONE); // the primary should not notice
+        var fence = new ReadFence(id, group.epoch(), Confirmation.NONE); // unconfirmed, so the primary is not involved
         try {
             reach.call(new GroupFence(id, group.epoch()), replica.uri(), true, node -> read.run(node, fence, Deadline.after(ANSWER_MAX)));
         } catch (LynseException unanswered) {
-            // Whoever needs the answer has it from the primary.
+            // Ignore the failure. The client already has its result.
         }
     }
 }

@@ -3,18 +3,22 @@ package io.lynse.coordinator.routing;
 import java.time.Duration;
 
 /**
- * How long requests wait for a group that does not serve, however far their deadline is.
+ * How long requests wait for an unavailable group, even if their deadline is later.
  *
- * @param detection after which a silent node counts as gone, and silent metadata likewise
- * @param reads     for a primary that nobody can follow: until it must have been detected
- * @param promotion for a member that can take over
- * @param writes    for any primary: a node that restarts has every acknowledged row
+ * @param detection the time after which an unresponsive node, or unresponsive metadata, counts as unavailable
+ * @param reads how long a read waits if no replica can take over; covers failure detection
+ * @param promotion how long a read waits if a replica can take over
+ * @param writes how long a write waits for any primary; covers a restart, since a restarted node has every acknowledged row
  */
 public record Patience(Duration detection, Duration reads, Duration promotion, Duration writes) {
 
-    /** @param interval between two probes; {@code failures} of them in a row are detected */
+    /**
+     * Derives the timeouts from the probe settings.
+     *
+     * @param interval the probe interval; {@code failures} consecutive failed probes detect a failure
+     */
     public static Patience of(Duration interval, int failures, Duration restart) {
-        // One more brings the view of a promotion to its new primary.
+        // One more probe delivers the new assignment to the promoted member.
         return new Patience(interval.multipliedBy(failures), interval.multipliedBy(failures + 1L), restart, restart);
     }
 }

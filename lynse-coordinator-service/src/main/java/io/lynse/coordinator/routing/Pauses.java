@@ -4,10 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.model.Epoch;
 import java.time.Duration;
 
-/**
- * How long one request waits before its next attempt, when no newer image comes. The image may name a primary that has not heard of it yet: that takes some
- * milliseconds, so the first pauses are short then. For use by one thread.
- */
+/** Computes how long one request waits before its next attempt, unless a newer image arrives first. The backoff starts short after NotPrimary, because a new primary learns of its promotion within milliseconds. Not thread-safe. */
 final class Pauses {
 
     static final Duration LONGEST = Duration.ofMillis(100);
@@ -17,9 +14,13 @@ final class Pauses {
     private Duration next = SHORTEST;
     private Epoch last = Epoch.NONE;
 
-    /** @param failure of the last attempt, which was made under {@code epoch} */
+    /**
+     * Returns the next delay.
+     *
+     * @param failure the error of the last attempt, which was made in {@code epoch}
+     */
     Duration after(LynseError failure, Epoch epoch) {
-        if (!epoch.equals(last)) next = SHORTEST; // another primary
+        if (!epoch.equals(last)) next = SHORTEST; // the primary has changed
         last = epoch;
         if (!(failure instanceof LynseError.NotPrimary)) return LONGEST;
         Duration pause = next;

@@ -15,32 +15,37 @@ import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Attempt after attempt at whoever is a group's primary, until one is answered (the decisions are {@link WriteAttempts}). */
+/** Runs the retry loop of a call to a group's current primary. {@link WriteAttempts} makes the decisions. */
 final class PrimaryCalls {
 
-    /** Less than this is left to no attempt after a refusal: without an answer it would open again what the refusal has settled. */
+    /** The minimum time left for a retry after a rejection. A retry that timed out would turn a definite rejection into an unknown outcome. */
     private static final Duration ANSWER_MIN = Duration.ofMillis(100);
 
     private final Reach reach;
     private final ImageConfirmation confirmation;
     private final Duration patience;
 
-    /** @param patience longest wait for a group that definitely took nothing */
+    /**
+     * Creates the retry loop.
+     *
+     * @param patience how long to retry while the write has certainly not been applied
+     */
     PrimaryCalls(Reach reach, ImageConfirmation confirmation, Duration patience) {
         this.reach = reach;
         this.confirmation = confirmation;
         this.patience = patience;
     }
 
-    /** One call of one node, in the epoch the image names. */
+    /** One call to the primary, fenced by the epoch in the image. */
     interface Attempt<T> {
         T run(ShardClient node, GroupFence fence, Deadline deadline);
     }
 
     /**
-     * @param last what is not tried again, though it might go better later
-     * @throws LynseException the refusal; NotFound if what it is for was dropped; Unavailable or Overloaded if it was definitely not done within the
-     *     patience; OutcomeUnknown at the deadline
+     * Calls the primary until it succeeds or fails permanently.
+     *
+     * @param last selects normally retryable errors that must not be retried
+     * @throws LynseException the rejection; NotFound if the target was dropped; Unavailable or Overloaded if the call was certainly not applied within the retry timeout; OutcomeUnknown at the deadline
      */
     <T> T until(ShardGroupId group, Duration attemptMax, Deadline deadline, Predicate<LynseError> last, Attempt<EntryOutcome<T>> attempt) {
         try (var request = reach.slow().begin(group)) {
@@ -52,7 +57,7 @@ final class PrimaryCalls {
             ShardGroupId group, Duration attemptMax, Deadline deadline, Predicate<LynseError> last, Attempt<EntryOutcome<T>> attempt,
             SlowRequests.Request request) {
         if (deadline.passed()) {
-            throw new LynseException(new LynseError.Unavailable("shard group " + group + " was asked for nothing: the request's time was over", Duration.ofSeconds(1)));
+            throw new LynseException(new LynseError.Unavailable("the request's deadline passed before it was sent to shard group " + group + "", Duration.ofSeconds(1)));
         }
         Deadline patient = deadline.atMost(patience);
         Lsn before = Lsn.NONE;
@@ -65,8 +70,8 @@ final class PrimaryCalls {
                 case Next.Send(MemberImage primary, var epoch) -> {
                     Verdict verdict;
                     var first = new GroupFence(group, epoch);
-                    if (!attempts.mayBeAppended()) before = reach.suspicions().committed(group); // nothing was taken yet
-                    // None: no member was heard yet. As a number every long log would refuse the repeat.
+                    if (!attempts.mayBeAppended()) before = reach.suspicions().committed(group); // no attempt has been appended yet
+                    // Omit the LSN if no member has reported one. With LSN 0, any long log would reject the retry as outside its deduplication window.
                     GroupFence fence = attempts.mayBeAppended() && !before.equals(Lsn.NONE) ? first.repeating(before) : first;
                     try {
                         EntryOutcome<T> outcome = reach.call(
@@ -84,15 +89,15 @@ final class PrimaryCalls {
                 }
                 case Next.Wait() -> {
                     String uri = image.group(group).primary().uri();
-                    failure = new LynseError.Unavailable(uri + " was not seen yet", Duration.ofSeconds(1));
+                    failure = new LynseError.Unavailable(uri + " has not joined the cluster yet", Duration.ofSeconds(1));
                     reach.suspicions().node(uri);
                 }
             }
             request.failed(failure);
-            // Nothing pauses an interrupted thread: it would ask as fast as it can.
+            // An interrupted thread stops, because it could not back off.
             boolean over = attempts.mayBeAppended() ? deadline.passed() : patient.passed();
             if (over || Thread.currentThread().isInterrupted()) throw new LynseException(atEnd(group, attempts, failure));
-            if (WriteAttempts.isNotThereYet(failure)) confirmation.ask(); // or not there any more, which the image may not show yet
+            if (WriteAttempts.isNotThereYet(failure)) confirmation.ask(); // the target may have been dropped without the image showing it yet
             image = reach.newerThan(image, pauses.after(failure, image.group(group).epoch()), attempts.mayBeAppended() ? deadline : patient);
             if (WriteAttempts.isGone(failure, image)) throw new LynseException(failure);
             boolean late = !attempts.mayBeAppended() && deadline.remainingNanos() < ANSWER_MIN.toNanos();

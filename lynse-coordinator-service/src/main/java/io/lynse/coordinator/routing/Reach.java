@@ -16,13 +16,13 @@ import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** How calls reach nodes: what every attempt needs, whether it reads or writes. Also gives up those that will not be answered. */
+/** Makes single calls to nodes for both reads and writes, and cancels in-flight calls that can no longer succeed. */
 final class Reach implements AutoCloseable {
 
-    /** Between two looks at what is known of the nodes. */
+    /** The interval between checks of the in-flight calls. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** A call that takes longer may have met a node that hangs: it is looked at now, and as often again, not when its next probe is due. */
+    /** A call that takes longer may have reached a hung node. The node is then reported for an early probe, and again at this interval. */
     private static final Duration SLOW = Duration.ofMillis(300);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -45,7 +45,7 @@ final class Reach implements AutoCloseable {
         return authority.image();
     }
 
-    /** Waits for a newer image, or a moment. */
+    /** Waits for a newer image, for at most {@code pause}. */
     ClusterImage newerThan(ClusterImage image, Duration pause, Deadline deadline) {
         return authority.newerThan(image, deadline.atMost(pause));
     }
@@ -59,24 +59,25 @@ final class Reach implements AutoCloseable {
     }
 
     /**
-     * One call of one node.
-     * @param replaceable whether it is given up as soon as the node goes silent
+     * Makes one call to one node.
+     *
+     * @param replaceable whether to cancel the call as soon as the node becomes unresponsive
      */
     <T> T call(GroupFence fence, String uri, boolean replaceable, Function<ShardClient, T> call) {
         ShardClient node = shards.at(uri);
         return open.run(new Call(fence, uri, node.transport(), replaceable), this::isHopeless, () -> call.apply(node));
     }
 
-    /** What an attempt came up against is looked into. */
+    /** Reports a failed attempt to the health monitor. */
     void tell(ShardGroupId group, String uri, LynseError failure) {
         switch (failure) {
             case LynseError.NotFound _ -> suspicions.catalog(group);
-            case LynseError.Overloaded _, LynseError.InvalidArgument _ -> {} // it is well, and busy, or asked for nonsense
+            case LynseError.Overloaded _, LynseError.InvalidArgument _ -> {} // the node is healthy: it is busy, or the request is invalid
             default -> suspicions.node(uri);
         }
     }
 
-    /** The prober knows more than the last attempt, such as a wrong key behind a call that was never made. */
+    /** Returns an Unavailable error. Prefers the monitor's reason, which can be more specific than the attempt's, for example a wrong API key. */
     LynseError unavailable(ShardGroupId group, LynseError failure) {
         return new LynseError.Unavailable("shard group " + group + ": " + reason(group, failure), RETRY_AFTER);
     }
@@ -86,7 +87,7 @@ final class Reach implements AutoCloseable {
         return known.isEmpty() ? failure.message() : known;
     }
 
-    /** What the group itself decided keeps its words, which clients look at. */
+    /** Adds the group's name to timeouts and unknown outcomes. The group's own rejections stay unchanged, because clients match their text. */
     static LynseException named(ShardGroupId group, LynseException failed) {
         return switch (failed.error()) {
             case LynseError.OutcomeUnknown(String reason) -> new LynseException(new LynseError.OutcomeUnknown("shard group " + group + ": " + reason), failed);
@@ -108,8 +109,13 @@ final class Reach implements AutoCloseable {
     }
 
     /**
-     * Another primary leads by now: the node asked will refuse, or hangs. Or it hangs, and others may answer. Or its gRPC port was closed, and
-     * the answer does not get through; the next attempt goes by HTTP.
+     * Returns whether to cancel a call, which is the case if any of these holds:
+     *
+     * <ul>
+     * <li>The group has a new epoch, so the node will reject the call or is hung.
+     * <li>The node's gRPC port has become unreachable, so the next attempt must use HTTP.
+     * <li>The node is unresponsive, and another member can serve the call.
+     * </ul>
      */
     private boolean isHopeless(Call call) {
         ShardGroupImage group = authority.image().groups().get(call.fence().group());

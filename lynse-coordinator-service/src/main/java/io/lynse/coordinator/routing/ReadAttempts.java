@@ -15,14 +15,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of one group over all its attempts (DESIGN 4.1, "Reads are fenced"). Answers that the primary gives or confirms come first, and
- * while another primary may be promoted the read waits for it. Where none can be, and no member has had an answer confirmed, each
- * active one is asked for what it knows to be committed, and the caller is told why.
+ * The retry state of one read from one group.
  *
- * @param need    what the caller asks for
- * @param start   place of the member that is asked first, among the active ones
- * @param failed  attempts that brought no answer
- * @param asked   how many of them were at whom
+ * <p>A result that the primary serves or confirms is preferred, and the read waits while a promotion is possible. If no promotion is possible and no member has returned a confirmed result, the in-sync members are asked for their committed data. That result is marked as unconfirmed.
+ *
+ * @param need the confirmation that the caller requires
+ * @param start the index of the first in-sync member to try
+ * @param failed the number of failed attempts
+ * @param asked the number of failed attempts per member
  */
 public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, Integer> asked) {
 
@@ -31,20 +31,24 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
     }
 
     public enum Need {
-        /** The primary, after all whom it waits for have confirmed its epoch. There is no exception. */
+        /** Only the primary may serve the read, after all in-sync members have confirmed its epoch. There is no fallback. */
         STRONG,
-        /** The primary's own knowledge, or that of an active member which the primary confirms. */
+        /** The primary serves the read, or an in-sync replica does with the primary's confirmation. */
         CONFIRMED
     }
 
-    /** What to do next. */
+    /** The next step. */
     public sealed interface Next {
         record Ask(MemberImage member, Epoch epoch) implements Next {}
 
-        /** @param reason for the header {@code X-Lynse-Unconfirmed} of the answer */
+        /**
+         * Read without confirmation.
+         *
+         * @param reason the value of the {@code X-Lynse-Unconfirmed} response header
+         */
         record AskUnconfirmed(MemberImage member, Epoch epoch, String reason) implements Next {}
 
-        /** Nobody can be asked yet: wait for a newer image, or a moment. */
+        /** No member can be called yet. Wait briefly for a newer image. */
         record Wait() implements Next {}
     }
 
@@ -52,7 +56,11 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
         return new ReadAttempts(need, need == Need.STRONG ? 0 : start, 0, Map.of());
     }
 
-    /** @param member who brought no answer; null: nobody could be asked */
+    /**
+     * Records a failed attempt.
+     *
+     * @param member the member that failed, or null if none could be called
+     */
     public ReadAttempts after(@Nullable MemberImage member) {
         var more = new HashMap<>(asked);
         if (member != null) more.merge(member, 1, Integer::sum);
@@ -60,9 +68,11 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
     }
 
     /**
-     * @param group       as the newest image shows it
-     * @param silent      who did not answer when it was last probed: it is asked last
-     * @param noPromotion why no other primary can be promoted; empty: one may be
+     * Returns the next step.
+     *
+     * @param group the group in the latest image
+     * @param silent tests whether a member missed its last probe; such members are tried last
+     * @param noPromotion why no promotion is possible, or empty if one may happen
      */
     public Next next(ShardGroupImage group, Predicate<MemberImage> silent, Optional<String> noPromotion) {
         List<MemberImage> members = askable(group, silent);
@@ -70,22 +80,19 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
         members.sort(Comparator.comparing(member -> asked.getOrDefault(member, 0)));
         if (need != Need.STRONG && noPromotion.isPresent()) {
             List<MemberImage> there = members.stream().anyMatch(silent.negate()) ? members.stream().filter(silent.negate()).toList() : members;
-            // Each of them was asked, and could have had its answer confirmed.
+            // Each of these members has already failed to return a confirmed result.
             if (there.stream().allMatch(asked::containsKey)) return new Next.AskUnconfirmed(there.getFirst(), group.epoch(), noPromotion.get());
         }
         return new Next.Ask(members.getFirst(), group.epoch());
     }
 
-    /** Whether everybody who could answer was asked as often as the others. */
+    /** Returns whether all eligible members have been tried equally often. */
     public boolean isRound(ShardGroupImage group) {
         int members = askable(group, _ -> false).size();
         return members == 0 || failed % members == 0;
     }
 
-    /**
-     * Whether another attempt may go better: the caller's own mistake is the same everywhere, and who is busy, too slow or broken is asked no
-     * more once every member was. One that is alone may be too slow twice: an answer can be lost on its way.
-     */
+    /** Returns whether another attempt may succeed. A client error is never retried. Overload, timeouts and internal errors are retried until every member has been tried. A sole member gets a second attempt after a timeout, because its response may have been lost. */
     public boolean mayGoBetter(ShardGroupImage group, LynseError failure) {
         return switch (failure) {
             case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _ -> true;
@@ -96,7 +103,7 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
         };
     }
 
-    /** Whether nobody is asked any more if the next one is too slow. */
+    /** Returns whether a timeout of the next attempt would end the read. */
     public boolean isLast(ShardGroupImage group) {
         return failed + 1 >= tooSlowMax(group);
     }

@@ -2,7 +2,7 @@ package io.lynse.coordinator.routing;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** How the reads of groups were answered, since the start. Safe for use by several threads. */
+/** Counts shard group reads since startup. Thread-safe. */
 public final class ReadCounts {
 
     private final LongAdder byPrimary = new LongAdder();
@@ -30,12 +30,12 @@ public final class ReadCounts {
         return byReplica.sum();
     }
 
-    /** Answers that say so. */
+    /** Returns the number of reads that were marked as unconfirmed. */
     public long unconfirmedAnswers() {
         return unconfirmed.sum();
     }
 
-    /** Attempts after the first one of a read. */
+    /** Returns the number of attempts after the first, over all reads. */
     public long retries() {
         return retried.sum();
     }

@@ -8,15 +8,19 @@ import io.lynse.model.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of one request by the shard group that keeps them. */
+/** Partitions the rows of a request by shard group. */
 public final class RowPartition {
 
     private RowPartition() {}
 
-    /** @param rows positions in the request, ascending; never empty */
+    /**
+     * The rows for one group.
+     *
+     * @param rows positions in the request, ascending; never empty
+     */
     public record Part(ShardGroupId group, int[] rows) {}
 
-    /** Every row in exactly one part; groups without a row are left out. */
+    /** Assigns every row to exactly one part. Groups without rows are omitted. */
     public static List<Part> of(CollectionImage collection, Ids ids) {
         BucketTable table = collection.table();
         int[] buckets = new BucketHash(collection.name(), table.bucketCount()).bucketsOf(ids);

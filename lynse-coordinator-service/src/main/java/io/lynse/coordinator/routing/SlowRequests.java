@@ -10,10 +10,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells in the log what requests waited for that took long because of attempts in vain, as afterwards nobody else knows. Of each group once in a while:
- * where one waits, many do. Safe for use by several threads.
- */
+/** Logs the failed attempts that delayed a slow request, which are otherwise not recorded anywhere. Logging is rate-limited per group, because an outage delays many requests at once. Thread-safe. */
 final class SlowRequests {
 
     private static final Logger log = LoggerFactory.getLogger(SlowRequests.class);
@@ -24,7 +21,11 @@ final class SlowRequests {
     private final LongSupplier nanos;
     private final Map<ShardGroupId, Long> toldAt = new ConcurrentHashMap<>();
 
-    /** @param nanos a clock like {@link System#nanoTime} */
+    /**
+     * Creates the log.
+     *
+     * @param nanos a monotonic clock such as {@link System#nanoTime}
+     */
     SlowRequests(LongSupplier nanos) {
         this.nanos = nanos;
     }
@@ -33,7 +34,7 @@ final class SlowRequests {
         return new Request(group);
     }
 
-    /** One request's attempts at a group. For use by one thread. */
+    /** The attempts of one request to one group. Not thread-safe. */
     final class Request implements AutoCloseable {
 
         private final ShardGroupId group;
@@ -45,17 +46,17 @@ final class SlowRequests {
             this.group = group;
         }
 
-        /** An attempt just ended so. */
+        /** Records a failed attempt. */
         void failed(LynseError failure) {
             waited = Duration.ofNanos(nanos.getAsLong() - begun);
             if (reasons.size() < REASONS_MAX || reasons.containsKey(failure.message())) reasons.merge(failure.message(), 1, Integer::sum);
         }
 
-        /** Whatever became of it. What an answer took after the last attempt in vain does not count. */
+        /** Logs the request if it was slow, whatever its outcome. Only the time until the last failed attempt counts. */
         @Override
         public void close() {
             if (waited.compareTo(LONG) < 0 || !isNews(group)) return;
-            log.atWarn().addKeyValue("group", group).addKeyValue("millis", waited.toMillis()).addKeyValue("attempts_in_vain", reasons).log("a request waited long for its shard group");
+            log.atWarn().addKeyValue("group", group).addKeyValue("millis", waited.toMillis()).addKeyValue("attempts_in_vain", reasons).log("request was delayed by retries to its shard group");
         }
     }
 

@@ -3,21 +3,21 @@ package io.lynse.coordinator.routing;
 import io.lynse.model.Lsn;
 import io.lynse.model.ShardGroupId;
 
-/** What a request noticed, told to whoever looks closer, and what that one found. Cheap, never blocks. */
+/** Connects requests to the health monitor. Requests report failures, and read what the monitor knows. All methods are cheap and non-blocking. */
 public interface Suspicions {
 
-    /** This node refused, or could not be reached: a probe at once finds out sooner than the next one due. */
+    /** Reports that a node rejected a call or was unreachable, so that it is probed early. */
     void node(String uri);
 
-    /** The group's primary lacks something that is declared. */
+    /** Reports that the group's primary lacks a database or collection that is in the metadata. */
     void catalog(ShardGroupId group);
 
-    /** Whether the node brought no good answer to the last probe; false also of one that was never probed. */
+    /** Returns whether the node's last probe found it not healthy. Returns false if it has never been probed. */
     boolean silent(String uri);
 
-    /** How far the group is committed, or less: the most that a member has said. {@link Lsn#NONE}: none has. */
+    /** Returns a lower bound of the group's committed LSN: the highest that a member has reported, or {@link Lsn#NONE}. */
     Lsn committed(ShardGroupId group);
 
-    /** Why the group is not served, for people; empty: nothing is known against it. */
+    /** Returns why the group is unavailable, or an empty string if no problem is known. */
     String against(ShardGroupId group);
 }

@@ -9,11 +9,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write to one group over all its attempts, until the deadline (DESIGN 4.1, definite and unknown answers). The same write id
- * goes along in every attempt, so a group that has it already answers with what it came to.
+ * The retry state of one write to one group. Every attempt carries the same write id, so a group that has already applied the write returns its cached result.
  *
- * @param mayBeAppended whether an attempt before was not answered: no later refusal makes the outcome definite
- * @param tried         epoch of the last attempt that was refused for the node's standing; {@link Epoch#NONE}: none
+ * @param mayBeAppended whether an earlier attempt got no response; if so, a later rejection does not make the outcome definite
+ * @param tried the epoch of the last rejected attempt, or {@link Epoch#NONE}
  */
 public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseError lastRefusal) {
 
@@ -21,15 +20,15 @@ public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseE
 
     public static final WriteAttempts FIRST = new WriteAttempts(false, Epoch.NONE, null);
 
-    /** What to do next. */
+    /** The next step. */
     public sealed interface Next {
         record Send(MemberImage primary, Epoch epoch) implements Next {}
 
-        /** A promotion may be due: wait for a newer image, or a moment. */
+        /** The primary cannot be called yet. Wait briefly for a newer image. */
         record Wait() implements Next {}
     }
 
-    /** How an attempt, or the whole, ends. */
+    /** Whether to retry after a failed attempt. */
     public sealed interface Verdict {
         record Again(WriteAttempts next) implements Verdict {}
 
@@ -41,34 +40,28 @@ public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseE
         return new Next.Send(group.primary(), group.epoch());
     }
 
-    /** The group answered that it did not append. */
+    /** Handles a response that says that the entry was not appended. */
     public Verdict refused(LynseError error, Epoch epoch) {
         return switch (error) {
             case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _, LynseError.Overloaded _ ->
                 new Verdict.Again(new WriteAttempts(mayBeAppended, epoch, error));
             case LynseError.NotFound _ when isNotThereYet(error) -> new Verdict.Again(new WriteAttempts(mayBeAppended, epoch, error));
-            // The group's own decision about the request: the same at every primary. Not so certain if an attempt before is open.
+            // Any primary would reject this request. The outcome is still uncertain if an earlier attempt got no response.
             default -> mayBeAppended ? new Verdict.Again(new WriteAttempts(true, epoch, error)) : new Verdict.Failed(error);
         };
     }
 
-    /**
-     * The group applied the entry, and that refused it: whatever attempt it is, every other one comes to the same. Only of a collection
-     * that it does not have yet a group remembers nothing.
-     */
+    /** Handles an entry that was appended and then rejected on apply. Every attempt gets the same cached result, except for a missing collection or database, which is not cached. */
     public Verdict decided(LynseError error, Epoch epoch) {
         return isNotThereYet(error) ? new Verdict.Again(new WriteAttempts(mayBeAppended, epoch, error)) : new Verdict.Failed(error);
     }
 
-    /** Declared in the metadata, and not in the group: it was away when that was created. */
+    /** Returns whether the group lacks a collection or database, for example because it was down when that was created. */
     static boolean isNotThereYet(LynseError error) {
         return error instanceof LynseError.NotFound(String kind, _) && (kind.equals("collection") || kind.equals("database"));
     }
 
-    /**
-     * Whether what a group lacks is declared no more. It never comes back, and what the group may have appended to it went with it: the name is another
-     * collection's now, or nobody's.
-     */
+    /** Returns whether the missing collection or database has been dropped from the metadata. It never returns, and anything that the group appended for it was dropped too. */
     static boolean isGone(LynseError error, ClusterImage image) {
         if (!(error instanceof LynseError.NotFound(String kind, String name))) return false;
         return switch (kind) {
@@ -78,19 +71,19 @@ public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseE
         };
     }
 
-    /** Nobody listened: nothing was sent. */
+    /** Records a failed connection. Nothing was sent. */
     public WriteAttempts notConnected(LynseError error) {
         return new WriteAttempts(mayBeAppended, tried, error);
     }
 
-    /** Sent, and not answered, or answered that nothing is known. */
+    /** Records an attempt with an unknown outcome. */
     public WriteAttempts unanswered() {
         return new WriteAttempts(true, tried, lastRefusal);
     }
 
-    /** The deadline has come. */
+    /** Returns the error to report when the deadline has passed. */
     public LynseError atDeadline(String group) {
         if (mayBeAppended) return new LynseError.OutcomeUnknown("shard group " + group + " did not confirm the write in time");
-        return lastRefusal != null ? lastRefusal : new LynseError.Unavailable("shard group " + group + " did not answer in time", RETRY_AFTER);
+        return lastRefusal != null ? lastRefusal : new LynseError.Unavailable("shard group " + group + " did not respond in time", RETRY_AFTER);
     }
 }

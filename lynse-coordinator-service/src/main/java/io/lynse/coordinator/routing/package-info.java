@@ -1,4 +1,4 @@
-/** Cluster image and rows to shard groups, and how a request meets the primary of each. */
+/** Routes rows to shard groups, and calls their members with retries. */
 @NullMarked
 package io.lynse.coordinator.routing;
 

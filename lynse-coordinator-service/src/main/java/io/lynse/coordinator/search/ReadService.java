@@ -26,24 +26,24 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reads stored rows and counts them, over all groups of a collection. */
+/** Reads rows and statistics from all shard groups of a collection. */
 public final class ReadService {
 
-    /** For what grows with the collection or the answer; names of fields are gathered from every row. */
+    /** For reads whose cost grows with the collection or the result. Listing field names scans every row. */
     private static final AttemptMax READ_MAX = AttemptMax.always(Duration.ofSeconds(30));
 
-    /** For a look at a few rows or at counts. An answer may be lost on its way: then another attempt is due, long before the client gives up. */
+    /** For reads of a few rows or of counts. It is short, so that a lost response is retried well before the client times out. */
     private static final AttemptMax LOOK_MAX = new AttemptMax(Duration.ofSeconds(5), READ_MAX.last());
 
-    /** With a filter: a new one makes a member look at the fields of every row. Whoever is asked last has all the time that the request has. */
+    /** For filtered reads, because a new filter scans the fields of every row. The last attempt may use the request's whole deadline. */
     static final AttemptMax FILTERED_MAX = new AttemptMax(READ_MAX.usual(), Duration.ofDays(1));
 
     private static final int FEW_ROWS = 1000;
 
-    /** Of the ids in one call; the last one may go beyond it, by 96 KB at most. */
+    /** The size limit for the ids in one call. The last id can exceed it by up to 96 KB. */
     private static final int IDS_BYTES_MAX = 1 << 20;
     private static final int ID_BYTES = 10;
-    private static final int UTF8_BYTES_MAX = 3; // for each char of a text
+    private static final int UTF8_BYTES_MAX = 3; // per Java char
 
     private final GroupCalls groups;
 
@@ -52,18 +52,20 @@ public final class ReadService {
     }
 
     /**
-     * @param memory where the answer lies
-     * @throws LynseException InvalidArgument {@code external id X does not exist} when an id that was named is missing
+     * Reads the selected rows.
+     *
+     * @param memory holds the result
+     * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id is missing
      */
     public Rows read(
             CollectionImage collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {
         Rows rows = merged(selection, new Wanted(collection, withVectors, withFields, memory, reading, deadline));
         if (rows.size() > 0 || !withVectors) return rows;
-        // Also an answer without rows says how long its vectors are.
+        // An empty result still reports the vector dimension.
         return new Rows(rows.ids(), new Vectors(0, collection.dimension(), ElementType.FLOAT32, ByteBuffer.allocate(0)), rows.fields(), rows.stamps());
     }
 
-    /** What is the same in every call of one read. */
+    /** The parameters that all calls of one read share. */
     private record Wanted(
             CollectionImage collection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {}
 
@@ -76,7 +78,7 @@ public final class ReadService {
         };
     }
 
-    /** Whether a row has this id, tombstoned or not. */
+    /** Returns whether a row has this id, even if it has a tombstone. */
     public boolean hasRow(CollectionImage collection, Ids id, Reading reading, Deadline deadline) {
         if (!id.get(0).fitsRow()) return false;
         var part = RowPartition.of(collection, id).getFirst();
@@ -103,7 +105,7 @@ public final class ReadService {
         return new LynseException(LynseError.invalid("ids", "Invalid argument: external id " + id + " does not exist"));
     }
 
-    /** A call names its rows in one message, whose length is bounded. */
+    /** Splits a part so that the ids of each call fit in one message. */
     static Stream<Part> inMessages(Part part, Ids ids) {
         var parts = Stream.<Part>builder();
         int from = 0;
@@ -133,17 +135,17 @@ public final class ReadService {
             case RowSelection.Where _ -> FILTERED_MAX;
             default -> READ_MAX;
         };
-        // A request that gave up leaves the reads that are under way.
+        // Hold the memory, because in-flight reads can outlive an abandoned request.
         return wanted.memory.held(() -> groups.read(group, attemptMax, wanted.reading, wanted.deadline, (node, fence, attempt) -> node.readRows(
                 fence, wanted.collection.id(), selection, wanted.withVectors, wanted.withFields, wanted.memory, attempt)));
     }
 
-    /** Counted over all groups; what the collection is comes from the metadata. */
+    /** Returns the statistics summed over all groups. The collection's settings come from the metadata. */
     public CollectionStats stats(CollectionImage collection, boolean withFieldNames, Reading reading, Deadline deadline) {
         return sum(collection, perGroup(collection, withFieldNames, reading, deadline));
     }
 
-    /** One per group, in the order of the collection's groups. */
+    /** Returns the statistics of each group, in the order of the collection's groups. */
     public List<CollectionStats> perGroup(CollectionImage collection, boolean withFieldNames, Reading reading, Deadline deadline) {
         return groups.all(collection.table().groups(), group -> groups.read(
                 group, withFieldNames ? READ_MAX : LOOK_MAX, reading, deadline, (node, fence, attempt) -> node.describe(fence, collection.id(), withFieldNames, attempt)));

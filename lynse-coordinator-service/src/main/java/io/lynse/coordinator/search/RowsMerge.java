@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Puts rows of several shard groups into one order, and their vectors and fields into the memory of the request. */
+/** Merges rows from several shard groups into one order, and copies their vectors and fields into the request's memory. */
 final class RowsMerge {
 
     private RowsMerge() {}
 
-    /** One row of one group's answer. */
+    /** One row in one group's result. */
     private record Place(Rows rows, int row) {
         RowId id() {
             return rows.ids().get(row);
@@ -35,24 +35,24 @@ final class RowsMerge {
 
     private static final Comparator<Place> BY_STAMP = Comparator.comparing(Place::stamp).thenComparing(Place::id, RowId.ORDER);
 
-    /** All rows in the order of first insert. */
+    /** Returns all rows in order of first insertion. */
     static Rows byStamp(List<Rows> groups, RequestMemory memory) {
         return rows(ordered(groups), memory);
     }
 
-    /** The first {@code n} of them. */
+    /** Returns the first {@code n} rows in insertion order. */
     static Rows head(List<Rows> groups, int n, RequestMemory memory) {
         List<Place> places = ordered(groups);
         return rows(places.subList(0, Math.min(n, places.size())), memory);
     }
 
-    /** The last {@code n} of them, still in that order. */
+    /** Returns the last {@code n} rows in insertion order. */
     static Rows tail(List<Rows> groups, int n, RequestMemory memory) {
         List<Place> places = ordered(groups);
         return rows(places.subList(Math.max(0, places.size() - n), places.size()), memory);
     }
 
-    /** The rows as asked for, or the first id that none of the groups has. */
+    /** The rows in the requested order, or the first id that no group has. */
     sealed interface Asked {
         record All(Rows rows) implements Asked {}
 

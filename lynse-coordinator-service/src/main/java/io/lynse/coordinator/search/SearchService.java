@@ -17,13 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks every shard group of a collection and merges what they answer. A group of which nobody answers fails the search: nothing is silently partial. */
+/** Searches all shard groups of a collection and merges their results. If any group is unavailable, the search fails instead of returning partial results. */
 public final class SearchService {
 
-    /** Longest time one member has for one search. */
+    /** The timeout of one search on one member. */
     private static final AttemptMax ATTEMPT_MAX = AttemptMax.always(Duration.ofSeconds(5));
 
-    /** What a query of a batch may take besides: one over ten million rows of a group. */
+    /** Extra time for each query of a batch, sized for ten million rows per group. */
     private static final Duration BATCHED_QUERY = Duration.ofMillis(20);
 
     private static final int MIRRORED_HITS_MAX = 1000;
@@ -35,12 +35,18 @@ public final class SearchService {
     }
 
     /**
-     * @param results      one list of hits per query, in the order of the queries
-     * @param holdsTextIds whether any group ever stored a text id of the collection
+     * The merged result.
+     *
+     * @param results the hits of each query, in query order
+     * @param holdsTextIds whether any group has ever stored a text id in the collection
      */
     public record Found(List<Hits> results, boolean holdsTextIds) {}
 
-    /** @param memory counts what the answer takes */
+    /**
+     * Runs one search.
+     *
+     * @param memory accounts for the result
+     */
     public Found search(CollectionImage collection, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
         for (float component : query.vector()) refuseNonFinite(!Float.isFinite(component), "vector");
         requireFit(collection, query.vector().length);
@@ -49,7 +55,7 @@ public final class SearchService {
         List<GroupHits> answers = ofAllGroups(collection, attemptMax(asked.options()), memory, reading, deadline, (node, fence, attempt) ->
                 node.search(fence, collection.id(), asked, memory, attempt));
         if (asked.options().k() <= MIRRORED_HITS_MAX) {
-            var bare = new Query(asked.vector(), asked.options().withoutFields()); // nobody counts the memory of an answer that is dropped
+            var bare = new Query(asked.vector(), asked.options().withoutFields()); // no fields, because a mirrored result has no memory budget
             groups.mirrorSearch(collection.table().groups(), Duration.ofNanos(System.nanoTime() - begun), (node, fence, attempt) ->
                     node.search(fence, collection.id(), bare, RequestMemory.unbounded(), attempt));
         }
@@ -57,16 +63,18 @@ public final class SearchService {
     }
 
     /**
-     * @param queries float32, one per row
-     * @param memory  counts what the answer takes
+     * Runs a batch of searches.
+     *
+     * @param queries float32 vectors, one per row
+     * @param memory accounts for the result
      */
     public Found batchSearch(CollectionImage collection, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
         if (queries.count() == 0) return new Found(List.of(), false);
         refuseNonFinite(queries.firstNonFiniteRow() >= 0, "vectors");
-        if (queries.encoding() != ElementType.FLOAT32) throw new IllegalArgumentException("queries are float32");
+        if (queries.encoding() != ElementType.FLOAT32) throw new IllegalArgumentException("queries must be float32");
         requireFit(collection, queries.dimension());
         Query.Options asked = options.by(collection.info().metric());
-        // Whoever is asked last has all the time that the request has.
+        // The last attempt may use the request's whole deadline.
         var attemptMax = new AttemptMax(attemptMax(options).usual().plus(BATCHED_QUERY.multipliedBy(queries.count())), Duration.ofDays(1));
         List<GroupHits> answers = ofAllGroups(collection, attemptMax, memory, reading, deadline, (node, fence, attempt) ->
                 node.batchSearch(fence, collection.id(), queries, asked, memory, attempt));
@@ -80,7 +88,7 @@ public final class SearchService {
     private List<GroupHits> ofAllGroups(
             CollectionImage collection, AttemptMax attemptMax, RequestMemory memory, Reading reading, Deadline deadline,
             GroupCalls.ReadAttempt<GroupHits> attempt) {
-        // A request that gave up leaves the searches that are under way, which still send its queries and take answers.
+        // Hold the memory, because in-flight searches can outlive an abandoned request and still use its buffers.
         return groups.all(collection.table().groups(), group -> memory.held(() -> groups.read(group, attemptMax, reading, deadline, attempt)));
     }
 
@@ -94,9 +102,9 @@ public final class SearchService {
     }
 
     /**
-     * A collection of no dimension has no rows as far as is known here; another coordinator may have put some there since, so the groups are
-     * asked all the same.
-     * @throws LynseException InvalidArgument if the query does not fit
+     * Validates the query's dimension. If the image has no dimension yet, the groups are still searched, because another coordinator may have inserted rows since.
+     *
+     * @throws LynseException InvalidArgument if the dimension does not match
      */
     private static void requireFit(CollectionImage collection, int dimension) {
         if (collection.dimension() == 0 || collection.dimension() == dimension) return;

@@ -18,12 +18,13 @@ final class TopK {
     private TopK() {}
 
     /**
-     * The best hits over all lists, each row once: a bucket on the move is served by two groups, so a row may arrive twice, and
-     * its better hit stays. Costs one comparison per list and hit of the page.
+     * Returns the best hits over all lists. Costs one comparison per list for each returned hit.
      *
-     * @param lists one per shard group, each in the order that {@link Hits} promises, in any order among themselves
-     * @param k     page size, at least 0
-     * @return at most {@code k} hits, best first; ties by id, so the answer does not depend on which group replied first
+     * <p>A bucket that is being moved is served by two groups, so a row can appear twice. Only its better hit is kept.
+     *
+     * @param lists one list per shard group, in any order; each is sorted as {@link Hits} specifies
+     * @param k the page size, at least 0
+     * @return at most {@code k} hits, best first; ties are ordered by id, so the result does not depend on which group responded first
      */
     static Hits merge(List<Hits> lists, Metric metric, int k) {
         if (lists.size() == 1 && lists.getFirst().size() <= k) return lists.getFirst();
@@ -51,7 +52,7 @@ final class TopK {
                 withFields ? FieldBlock.of(fields) : FieldBlock.NONE);
     }
 
-    /** The list whose next hit is the best of all; -1 when all are used up. */
+    /** Returns the index of the list with the best next hit, or -1 if all lists are exhausted. */
     private static int bestList(List<Hits> lists, int[] heads, Metric metric) {
         int best = -1;
         for (int list = 0; list < heads.length; list++) {

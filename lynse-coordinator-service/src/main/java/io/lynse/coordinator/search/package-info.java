@@ -1,4 +1,4 @@
-/** Asks every shard group and merges what they answer. */
+/** Sends searches and reads to all shard groups and merges their results. */
 @NullMarked
 package io.lynse.coordinator.search;
 

@@ -8,15 +8,16 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One question to many nodes, side by side: one that hangs delays nobody else's answer. */
+/** Calls many nodes in parallel, so that a hung node does not delay the other calls. */
 public final class AllAtOnce {
 
     private AllAtOnce() {}
 
     /**
-     * Blocks until all have answered.
-     * @param question ends by itself, and without an exception
-     * @return the answers in the order of {@code whom}
+     * Runs a call for each target and waits for all of them.
+     *
+     * @param question must enforce its own timeout and must not throw
+     * @return the results in the order of the targets
      */
     public static <K, V extends @Nullable Object> Map<K, V> ask(Collection<K> whom, Function<K, V> question) {
         var answers = new LinkedHashMap<K, Future<V>>();

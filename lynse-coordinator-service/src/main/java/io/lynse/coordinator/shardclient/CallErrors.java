@@ -16,10 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a failed call means. The one question that matters is whether the node may have acted: a connection that was never made is
- * a definite refusal, one that broke after bytes were sent is not.
- */
+/** Translates a failed call into a {@link LynseError}. The key distinction is whether the node may have executed the call. A failure to connect is definite. A connection that breaks after data was sent leaves the outcome unknown. */
 final class CallErrors {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
@@ -37,7 +34,7 @@ final class CallErrors {
 
     static LynseError judge(NodeAddress node, Kind kind, Throwable failure) {
         Optional<LynseError> sent = GrpcErrors.fromGrpc(failure);
-        // The key is ours to get right: to our client it is a node that cannot be reached, not a reason to log in again.
+        // A rejected shard key is the coordinator's misconfiguration. The client must see an unavailable node, not an authentication error.
         if (sent.isPresent() && !(sent.get() instanceof LynseError.Unauthorized)) return sent.get();
         Status status = Status.fromThrowable(failure);
         OptionalLong oversized = kind == Kind.READ ? oversizedReplyBytes(status) : OptionalLong.empty();
@@ -47,12 +44,12 @@ final class CallErrors {
         String distrust = Distrust.reason(status.getCause());
         if (distrust != null) return unavailable(node + ": " + distrust);
         return switch (status.getCode()) {
-            case UNAUTHENTICATED, PERMISSION_DENIED -> unavailable(node + " refuses this coordinator's key: check --shard-api-key");
-            case UNIMPLEMENTED -> unavailable(node + " speaks another version of the protocol: " + status.getDescription());
+            case UNAUTHENTICATED, PERMISSION_DENIED -> unavailable(node + " rejects this coordinator's API key: check --shard-api-key");
+            case UNIMPLEMENTED -> unavailable(node + " uses an incompatible protocol version: " + status.getDescription());
             case DEADLINE_EXCEEDED -> kind == Kind.READ
-                    ? new LynseError.DeadlineExceeded(node + " did not answer in time")
-                    : new LynseError.OutcomeUnknown(node + " did not answer in time");
-            // Too long a message, which is so whoever is asked again.
+                    ? new LynseError.DeadlineExceeded(node + " did not respond in time")
+                    : new LynseError.OutcomeUnknown(node + " did not respond in time");
+            // The message is too large, so a retry on another member would fail too.
             case RESOURCE_EXHAUSTED -> kind == Kind.READ ? new LynseError.Internal(node + ": " + reason(status)) : broken(node, kind, status);
             case UNAVAILABLE -> neverConnected(status.getCause())
                     ? unavailable(node + " cannot be reached at its gRPC port " + node.grpcPort() + ": " + reason(status))
@@ -77,21 +74,21 @@ final class CallErrors {
         return new LynseError.Unavailable(reason, RETRY_AFTER);
     }
 
-    /** Whether the machine itself said that nobody listens at the port; a connection that timed out is another matter. */
+    /** Returns whether the host refused the connection, as opposed to a timeout. */
     static boolean refused(Status status) {
         Throwable cause = status.getCause();
         return cause instanceof ConnectException && String.valueOf(cause.getMessage()).contains("Connection refused");
     }
 
-    /** Why there was no answer, for an operator: what is known by type in our words, all else in those of whoever failed. */
+    /** Describes a transport failure for operators. Known exception types get a fixed text, and others keep their own message. */
     static String reason(Status status) {
-        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) return "no answer in time";
-        if (refused(status)) return "Connection refused, nobody listens there";
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) return "timed out";
+        if (refused(status)) return "Connection refused: no process is listening";
         Throwable cause = status.getCause();
         return switch (cause) {
-            case NoRouteToHostException _ -> "there is no route to its machine";
-            case UnknownHostException _, UnresolvedAddressException _ -> "its host name is not known here";
-            case ConnectException _ -> "no connection was made in time";
+            case NoRouteToHostException _ -> "no route to host";
+            case UnknownHostException _, UnresolvedAddressException _ -> "the host name cannot be resolved";
+            case ConnectException _ -> "connection timed out";
             case null -> status.getDescription() == null ? status.getCode().name() : status.getDescription();
             default -> cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         };

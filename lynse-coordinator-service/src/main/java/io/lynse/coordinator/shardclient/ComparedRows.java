@@ -4,12 +4,12 @@ import io.lynse.model.Lsn;
 import java.util.List;
 
 /**
- * What a primary knows of its members' rows.
+ * The result of a primary's comparison of its members' row checksums.
  *
- * @param agreed    the last entry at which all had the same; {@link Lsn#NONE}: none since it leads
- * @param differs   the last one at which somebody had others
- * @param differing addresses of these members; nobody can tell whose rows are right
- * @param where     which collections, for people
+ * @param agreed the last LSN at which all members matched; {@link Lsn#NONE} if there was none since this primary took over
+ * @param differs the last LSN at which a member did not match
+ * @param differing the addresses of the mismatching members; no majority shows which data is correct
+ * @param where the affected collections, for operators
  */
 public record ComparedRows(Lsn agreed, Lsn differs, List<String> differing, String where) {
 

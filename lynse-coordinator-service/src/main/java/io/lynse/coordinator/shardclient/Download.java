@@ -7,14 +7,15 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.wire.v1.Chunk;
 import java.nio.ByteBuffer;
 
-/** Gathers an answer that comes in chunks, within the memory of the request that waits for it. */
+/** Collects a chunked response into the memory of the waiting request. */
 final class Download {
 
     private Download() {}
 
     /**
-     * When it fails, the call is given up, and the memory holds nothing of it.
-     * @throws io.lynse.error.LynseException PayloadTooLarge or Overloaded if there is no room for it
+     * Reads all chunks into one buffer. On failure, cancels the call and frees the buffer.
+     *
+     * @throws io.lynse.error.LynseException PayloadTooLarge or Overloaded if the response does not fit in memory
      */
     static ByteBuffer all(BlockingClientCall<?, Chunk> call, RequestMemory memory) throws InterruptedException, StatusException {
         ByteBuffer all = memory.allocate(0);
@@ -28,8 +29,8 @@ final class Download {
                 data.copyTo(all);
             }
         } catch (StatusException | InterruptedException | RuntimeException broken) {
-            call.cancel("the answer cannot be taken", broken);
-            memory.free(all); // the next attempt needs the room
+            call.cancel("failed to receive the response", broken);
+            memory.free(all); // the next attempt needs the memory
             throw broken;
         }
         return all.flip();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One entry of a group's log: every retry sends the same bytes, write id included. The vectors and fields of rows stay where they are. */
+/** An encoded entry for a group's log. Every retry sends the same bytes, including the write id. Vectors and fields are referenced, not copied. */
 public final class Entry {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -52,29 +52,31 @@ public final class Entry {
         return message;
     }
 
-    /** How much is sent. */
+    /** Returns the encoded size. */
     public long bytes() {
         return message.size();
     }
 
-    /** What it does, for logs. */
+    /** Returns the entry type, for logging. */
     public String name() {
         return type.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether it makes something that may be there already. */
+    /** Returns whether the entry creates a database or a collection. */
     public boolean creates() {
         return type == EntryType.CREATE_DATABASE || type == EntryType.CREATE_COLLECTION;
     }
 
-    /** Whether it removes something that may be gone already. */
+    /** Returns whether the entry drops a database or a collection. */
     public boolean drops() {
         return type == EntryType.DROP_DATABASE || type == EntryType.DROP_COLLECTION;
     }
 
     /**
-     * @param rows       of the batch, ascending
-     * @param stampClock of the whole request, in every group
+     * Creates an entry that writes rows.
+     *
+     * @param rows positions in the batch, ascending
+     * @param stampClock the clock value of the whole request, which is the same in every group
      */
     public static Entry writeRows(CollectionId collection, RowBatch batch, int[] rows, long stampClock, RequestId request) {
         return new Entry(EntryType.WRITE_ROWS, Wire.rowsEntry(collection, batch, rows, stampClock, request));
@@ -84,12 +86,20 @@ public final class Entry {
         return new Entry(EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request));
     }
 
-    /** @param ids that the claim's rows get; null: the request names them */
+    /**
+     * Creates an entry that claims an idempotency key.
+     *
+     * @param ids the generated ids of the request's rows, or null if the request supplies its own
+     */
     public static Entry claimKey(RequestId claim, Ids.@Nullable Range ids) {
         return new Entry(EntryType.CLAIM_KEY, Wire.claimKey(claim, ids));
     }
 
-    /** @param writeId 16 bytes: a repeat is answered with the rows that the first one removed */
+    /**
+     * Creates a compaction entry.
+     *
+     * @param writeId 16 bytes; a retry returns the row count of the first attempt
+     */
     public static Entry compact(CollectionId collection, byte[] writeId) {
         var compact = Compact.newBuilder().setCollectionId(collection.value()).setWriteId(ByteString.copyFrom(writeId));
         return new Entry(EntryType.COMPACT, compact.build());
@@ -99,12 +109,16 @@ public final class Entry {
         return new Entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(database).build());
     }
 
-    /** @param below ids of the collections to be dropped with it: however late this comes, it reaches none that was created since */
+    /**
+     * Creates an entry that drops a database.
+     *
+     * @param below only collections with a lower id are dropped, so a delayed entry cannot affect newer ones
+     */
     public static Entry dropDatabase(String database, long below) {
         return new Entry(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(database).setCollectionsBelow(below).build());
     }
 
-    /** As the collection is declared now. */
+    /** Creates an entry that creates the collection with its current settings. */
     public static Entry create(CollectionImage collection) {
         var out = CreateCollection.newBuilder()
                 .setCollectionId(collection.id().value())
@@ -129,7 +143,7 @@ public final class Entry {
                 UpdateCollection.newBuilder().setCollectionId(collection.value()).setDescription(description).build());
     }
 
-    /** The index that the image wants, or none. The image knows that the collection has rows, if perhaps not in every group. */
+    /** Creates an entry that sets or removes the index as in the image. It applies even to an empty group, because the coordinator has checked that the collection has rows. */
     public static Entry setIndex(CollectionImage collection) {
         var setting = IndexSetting.newBuilder().setEvenIfEmpty(true);
         IndexMode mode = collection.indexMode();
@@ -139,7 +153,7 @@ public final class Entry {
                 UpdateCollection.newBuilder().setCollectionId(collection.id().value()).setIndex(setting).build());
     }
 
-    /** What a group is told of them. The image keeps them as JSON, as they were checked when they came. */
+    /** Parses the collection's index parameters. The image stores them as JSON that has already been validated. */
     public static IndexParameters indexParameters(CollectionImage collection, IndexMode mode) {
         String json = collection.indexParameters();
         return IndexParameters.of(mode, json.isEmpty() ? Map.of() : JSON.readValue(json, OBJECT));

@@ -3,15 +3,19 @@ package io.lynse.coordinator.shardclient;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
-/** What an entry came to when the group applied it. The same for every time its write id comes. */
+/** The result of applying an entry. Every retry with the same write id gets the same result. */
 public sealed interface EntryOutcome<T> {
 
     record Done<T>(T value) implements EntryOutcome<T> {}
 
-    /** It changed nothing. */
+    /** The entry was rejected and changed nothing. */
     record Refused<T>(LynseError error) implements EntryOutcome<T> {}
 
-    /** @throws LynseException the refusal */
+    /**
+     * Returns the value.
+     *
+     * @throws LynseException if the entry was rejected
+     */
     default T orThrow() {
         return switch (this) {
             case Done<T>(T value) -> value;

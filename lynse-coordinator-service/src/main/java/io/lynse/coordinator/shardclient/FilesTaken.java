@@ -1,11 +1,11 @@
 package io.lynse.coordinator.shardclient;
 
 /**
- * How far a node's copy by the files of its primary is.
+ * The progress of a node's rebuild from a snapshot of its primary.
  *
- * @param phase      {@code fetching}, {@code verifying}, {@code fetched}
- * @param bytesTotal of the checkpoint; 0: its list has not come
- * @param trouble    why nothing comes just now, for people; empty: nothing
+ * @param phase {@code fetching}, {@code verifying} or {@code fetched}
+ * @param bytesTotal the size of the snapshot, or 0 before its manifest has arrived
+ * @param trouble why the transfer is stalled, for operators; empty if it is not
  */
 public record FilesTaken(String phase, long bytesDone, long bytesTotal, String trouble) {
 

@@ -7,10 +7,10 @@ import io.lynse.model.ShardGroupId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Travels with every request: a node that does not lead this group in this epoch refuses it.
+ * The fencing token of a request. A node rejects the request unless it is the group's primary in this epoch.
  *
- * @param lease under which the leading coordinator decided it: a node that knows of a later one refuses it; null: not decided under a lease
- * @param since of a write that an earlier attempt may have brought: how far the group was committed before that one, or less; null: none has
+ * @param lease the lease epoch of a leader's request, or null for other requests; a node that has seen a later one rejects the request
+ * @param since for the retry of a write with an unknown outcome, a lower bound of the committed LSN before that attempt; otherwise null
  */
 public record GroupFence(ShardGroupId group, Epoch epoch, @Nullable LeaseEpoch lease, @Nullable Lsn since) {
 

@@ -4,10 +4,10 @@ import io.lynse.model.Hits;
 import java.util.List;
 
 /**
- * One group's answer to a search.
+ * One shard group's search result.
  *
- * @param results      one list per query
- * @param holdsTextIds whether the group ever stored a text id of the collection
+ * @param results the hits of each query
+ * @param holdsTextIds whether the group has ever stored a text id in the collection
  */
 public record GroupHits(List<Hits> results, boolean holdsTextIds) {
     public GroupHits {

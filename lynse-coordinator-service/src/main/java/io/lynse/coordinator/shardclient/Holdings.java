@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a group's primary holds.
+ * The databases and collections on a group's primary.
  *
- * @param indexParameters of the wanted indexes; a collection is not in it if the node does not tell
+ * @param indexParameters the configured index parameters of each collection; absent if the node does not report them
  */
 public record Holdings(List<String> databases, List<CollectionInfo> collections, Map<CollectionId, IndexParameters> indexParameters) {
     public Holdings {

@@ -34,9 +34,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC call as one HTTP/1.1 request. All is sent before the answer is looked at: a node that refuses early reads the rest all the same.
- * A thread of its own carries the call; its listener is told on the caller's executor, as gRPC promises. The deadline, and whoever gives the call
- * up, end it through its {@link Context}.
+ * Runs one gRPC call as one HTTP/1.1 request.
+ *
+ * <p>The whole request is sent before the response is read, so a node that rejects a call early must still consume the body. The call runs on its own thread, and notifies its listener on the caller's executor, as gRPC requires. A deadline or a cancellation ends the call through its {@link Context}.
  */
 final class HttpCall<Q, A> extends ClientCall<Q, A> {
 
@@ -56,7 +56,7 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
         this.method = method;
         this.request = request;
         this.client = client;
-        this.executor = Objects.requireNonNull(options.getExecutor(), "only blocking stubs call by HTTP");
+        this.executor = Objects.requireNonNull(options.getExecutor(), "the HTTP transport supports only blocking stubs");
         this.deadline = options.getDeadline();
         this.context = deadline == null ? Context.current().withCancellation() : Context.current().withDeadline(deadline, timer);
     }
@@ -112,7 +112,7 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
                     return;
                 }
                 StatusException ended = messages(in).ended();
-                in.transferTo(OutputStream.nullOutputStream()); // nothing: its end, after which the connection serves the next call
+                in.transferTo(OutputStream.nullOutputStream()); // read to the end, so that the connection can be reused
                 end(ended.getStatus(), Objects.requireNonNullElseGet(ended.getTrailers(), Metadata::new));
             }
         } catch (HttpConnectTimeoutException late) {
@@ -122,13 +122,13 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
         } catch (IOException broken) {
             end(Status.UNAVAILABLE.withCause(broken), new Metadata());
         } catch (InterruptedException _) {
-            // Whoever interrupts has ended the call.
+            // The interrupting thread has already ended the call.
         } catch (RuntimeException bug) {
             end(Status.INTERNAL.withCause(bug), new Metadata());
         }
     }
 
-    /** Hands the messages on as they are asked for. @return the trailers */
+    /** Delivers messages as the listener requests them, and returns the trailers. */
     private Frame messages(InputStream in) throws IOException, InterruptedException {
         for (Frame next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX); next != null; next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX)) {
             if (next.trailers()) return next;
@@ -136,14 +136,14 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
             wanted.acquire();
             tell(to -> to.onMessage(message));
         }
-        throw new EOFException("the answer has no end");
+        throw new EOFException("the response ended without trailers");
     }
 
-    /** An answer that is none to a call: of whatever stands before the node, or of one that knows no such calls. */
+    /** Maps a response that is not gRPC-Web, which comes from a proxy or from a node without this transport. */
     private static Status refused(int status) {
         return switch (status) {
             case 401, 403 -> Status.UNAUTHENTICATED;
-            case 404 -> Status.UNIMPLEMENTED.withDescription("it takes no calls by HTTP");
+            case 404 -> Status.UNIMPLEMENTED.withDescription("the node does not support calls over HTTP");
             default -> Status.UNAVAILABLE.withDescription("HTTP status " + status);
         };
     }
@@ -154,7 +154,7 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
 
     private void end(Status status, Metadata trailers) {
         if (!over.compareAndSet(false, true)) return;
-        body.breakOff("the call is over");
+        body.breakOff("the call has ended");
         if (carrier != null && carrier != Thread.currentThread()) carrier.interrupt();
         executor.execute(() -> Objects.requireNonNull(listener).onClose(status, trailers));
         context.cancel(null);

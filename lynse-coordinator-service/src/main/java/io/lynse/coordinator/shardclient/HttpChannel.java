@@ -15,7 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** The way to a node's {@code Shard} service by its HTTP port ({@link GrpcWeb}), for the same stubs as the way by gRPC. */
+/** A channel to a node's {@code Shard} service over its HTTP port ({@link GrpcWeb}). It works with the same stubs as a gRPC channel. */
 final class HttpChannel extends Channel {
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
@@ -23,7 +23,7 @@ final class HttpChannel extends Channel {
     private final NodeAddress node;
     private final Means means;
 
-    /** What the channels to all nodes share. */
+    /** The resources that all HTTP channels share. */
     record Means(HttpClient client, ScheduledExecutorService timer, @Nullable String apiKey) implements AutoCloseable {
 
         static Means bearing(@Nullable String apiKey, Tls tls) {
@@ -31,10 +31,10 @@ final class HttpChannel extends Channel {
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(CONNECT_MAX)
                     .sslContext(tls.context())
-                    .executor(Executors.newVirtualThreadPerTaskExecutor()) // bodies are waited for there
+                    .executor(Executors.newVirtualThreadPerTaskExecutor()) // request bodies block on this executor
                     .build();
             var timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("http-deadlines").factory());
-            timer.setRemoveOnCancelPolicy(true); // calls end long before their deadlines
+            timer.setRemoveOnCancelPolicy(true); // most calls end long before their deadline
             return new Means(client, timer, apiKey);
         }
 

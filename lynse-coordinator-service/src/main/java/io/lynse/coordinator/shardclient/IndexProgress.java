@@ -1,10 +1,10 @@
 package io.lynse.coordinator.shardclient;
 
 /**
- * How far a node is with the index that a collection wants.
+ * The progress of a collection's index build on one node.
  *
- * @param building the first graph is not there yet
- * @param failed   there is none and none will come
- * @param state    for people
+ * @param building whether the first graph is still being built
+ * @param failed whether the build has failed permanently
+ * @param state a description for operators
  */
 public record IndexProgress(boolean building, boolean failed, String state) {}

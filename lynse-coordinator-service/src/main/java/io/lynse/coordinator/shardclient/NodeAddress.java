@@ -6,20 +6,24 @@ import java.net.URISyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a shard node listens. gRPC follows from the HTTP port by the port rule.
+ * The address of a shard node. The gRPC port is derived from the HTTP port by {@link GrpcPort}.
  *
- * @param secure whether it shows a certificate at both
+ * @param secure whether both ports use TLS
  */
 public record NodeAddress(String host, int httpPort, boolean secure) {
 
     public static final String EXPECTED = "expected http://HOST:PORT or https://HOST:PORT";
 
-    /** Of one that shows no certificate. */
+    /** Creates an address without TLS. */
     public NodeAddress(String host, int httpPort) {
         this(host, httpPort, false);
     }
 
-    /** @throws IllegalArgumentException saying what was expected */
+    /**
+     * Parses an HTTP or HTTPS address.
+     *
+     * @throws IllegalArgumentException with the expected format if the text is invalid
+     */
     public static NodeAddress parse(String text) {
         URI uri;
         try {
@@ -30,22 +34,22 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
         if (!secure && !"http".equalsIgnoreCase(uri.getScheme())) throw refused(text, null);
         if (uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null) throw refused(text, null);
-        if (uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/")) throw refused(text, "a path has no meaning here");
+        if (uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/")) throw refused(text, "a path is not allowed");
         if (uri.getPort() < 1 || uri.getPort() > 65_535) throw refused(text, "the port is missing or out of range");
         return new NodeAddress(uri.getHost(), uri.getPort(), secure);
     }
 
-    /** The node behind a gRPC address HOST:PORT. Of the few ports that two HTTP ports share as gRPC port it takes the lower one's. */
+    /** Returns the node for a gRPC address HOST:PORT. If two HTTP ports map to that gRPC port, the lower one is used. */
     public static NodeAddress ofGrpc(String address, boolean secure) {
         int colon = address.lastIndexOf(':');
         try {
             return new NodeAddress(address.substring(0, colon), GrpcPort.httpPort(Integer.parseInt(address.substring(colon + 1))), secure);
         } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
-            throw new IllegalArgumentException("'" + address + "' is no gRPC address of a node", malformed);
+            throw new IllegalArgumentException("'" + address + "' is not a valid gRPC address of a node", malformed);
         }
     }
 
-    /** The one form in which addresses are compared: no slash at the end. */
+    /** Returns the canonical form for comparisons, without a trailing slash. */
     public String uri() {
         return (secure ? "https://" : "http://") + host + ":" + httpPort;
     }
@@ -54,7 +58,7 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
         return GrpcPort.of(httpPort);
     }
 
-    /** As owners of the metadata know each other: {@code host:port} of gRPC. */
+    /** Returns the gRPC {@code host:port}, which is how metadata owners address each other. */
     public String grpcAddress() {
         return host + ":" + grpcPort();
     }
@@ -65,6 +69,6 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
     }
 
     private static IllegalArgumentException refused(String text, @Nullable String reason) {
-        return new IllegalArgumentException("'" + text + "' is no address of a node (" + EXPECTED + (reason == null ? "" : ": " + reason) + ")");
+        return new IllegalArgumentException("'" + text + "' is not a valid node address (" + EXPECTED + (reason == null ? "" : ": " + reason) + ")");
     }
 }

@@ -13,28 +13,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself when it is probed.
+ * The status that a node reports to a probe.
  *
- * @param release      version of its software
- * @param clusterId    empty: it never joined one
- * @param group        of that cluster; empty as well
- * @param canLead      whether it writes in its view's epoch, now
- * @param role         {@code standalone}, {@code primary}, {@code replica}
- * @param largestStamp clock of the largest order stamp stored
- * @param largestCollectionId of the collections stored; 0: there are none
- * @param copy         what it knows of its own copy
- * @param primarySilence since it last heard the primary of its epoch, or could have; of a primary zero
- * @param primaryRefuses whether nobody listened at that primary's address since
- * @param draining     whether it is being stopped
- * @param diskSilence  for how long its log has waited for the disk, at that moment
- * @param diskFull     whether it refuses writes for want of space
- * @param trouble      why it cannot lead, for people; empty: nothing
- * @param files        null: none are taken
- * @param compared     null: it leads nobody
- * @param unreached    why other members of its group are not reached from there, by their addresses
- * @param staleCalls   that it has refused since its start, because their caller knew an earlier primary only
- * @param lastEpoch    the epoch of its last log entry; none if the log is empty or the node's version does not report it
- * @param unverified   since it started, the node has neither led nor caught up with a primary
+ * @param release its software version
+ * @param clusterId its cluster, or empty if it has never joined one
+ * @param group its shard group, or empty if it has never joined one
+ * @param canLead whether it can accept writes now, in the epoch of its assignment
+ * @param role {@code standalone}, {@code primary} or {@code replica}
+ * @param largestStamp the clock value of its largest stored order stamp
+ * @param largestCollectionId its highest collection id, or 0 if it has no collections
+ * @param copy the integrity of its data
+ * @param primarySilence the time since it last received a message from its primary, or began to expect one; zero on a primary
+ * @param primaryRefuses whether the primary's host has refused a connection since then
+ * @param draining whether it is shutting down
+ * @param diskSilence how long its current log I/O has been blocked
+ * @param diskFull whether it rejects writes because its disk is full
+ * @param trouble why it cannot be the primary, for operators; empty if there is no problem
+ * @param files the progress of its rebuild, or null if none is running
+ * @param compared its checksum comparison, or null if it is not a primary
+ * @param unreached the members of its group that it cannot reach, by address, with the reason
+ * @param staleCalls the number of calls with an old epoch that it has rejected since it started
+ * @param lastEpoch the epoch of its last log entry; none if the log is empty or the node's version does not report it
+ * @param unverified whether, since it started, it has neither been the primary nor caught up with one
  */
 public record NodeReport(
         NodeId nodeId,

@@ -9,10 +9,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The body of a request while its messages are being made: whoever writes is told to wait while one lies here unread. One thread writes,
- * another one reads.
- */
+/** A streaming request body with backpressure: the writer must wait while a message is unread. One thread writes and another reads. */
 final class OutgoingBody extends InputStream {
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -24,7 +21,11 @@ final class OutgoingBody extends InputStream {
     private boolean complete;
     private @Nullable String broken;
 
-    /** @param room called when the next message is welcome */
+    /**
+     * Creates an empty body.
+     *
+     * @param room called when the body can accept the next message
+     */
     OutgoingBody(Runnable room) {
         this.room = room;
     }
@@ -50,7 +51,7 @@ final class OutgoingBody extends InputStream {
         change(() -> complete = true);
     }
 
-    /** Whoever reads fails from now on, so that the other side never takes what came for the whole. */
+    /** Makes all further reads fail, so that the receiver cannot mistake a partial body for a complete one. */
     void breakOff(String reason) {
         change(() -> broken = reason);
     }

@@ -40,25 +40,28 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What one node is asked as an owner of the cluster's metadata. Every call blocks until it is answered or the deadline has passed. Failures
- * are {@link LynseException}: what the node said, or what {@link CallErrors} makes of the transport's failure.
- */
+/** A client for the metadata owner service of one node. Calls block until a response or the deadline. They throw {@link LynseException} with the node's error, or with a transport failure as translated by {@link CallErrors}. */
 public final class OwnerClient {
 
-    /** @param proposer 16 bytes, drawn when the asking process starts @param number the same in every attempt at one command */
+    /**
+     * Identifies a proposal for deduplication.
+     *
+     * @param proposer 16 random bytes that identify the proposing process
+     * @param number the same for every attempt of one command
+     */
     public record ProposalId(byte[] proposer, long number) {}
 
-    /** What an owner tells a follower. */
+    /** An update that an owner sends to a watcher. */
     public sealed interface News {
         long position();
 
         record Whole(long position, ClusterImage image) implements News {}
 
         /**
-         * All that lies between two positions.
-         * @param after   position of the image that they change
-         * @param records none: the owner is there and has nothing new
+         * All changes between two log positions.
+         *
+         * @param after the position of the image to which the changes apply
+         * @param records the changes; empty for a heartbeat
          */
         record Changes(long after, long position, List<MetadataRecord> records) implements News {
             public Changes {
@@ -67,10 +70,18 @@ public final class OwnerClient {
         }
     }
 
-    /** @param image null: the group has none yet */
+    /**
+     * An image and its log position.
+     *
+     * @param image null if the Raft group has no image yet
+     */
     public record Held(long position, @Nullable ClusterImage image) {}
 
-    /** @param records what it changed; none: it was so already */
+    /**
+     * A committed proposal.
+     *
+     * @param records the resulting changes; empty if the command changed nothing
+     */
     public record Decided(long position, List<MetadataRecord> records) {
         public Decided {
             records = List.copyOf(records);
@@ -95,12 +106,16 @@ public final class OwnerClient {
         return call(CallErrors.Kind.READ, () -> state(within(deadline).describe(DescribeOwnerRequest.getDefaultInstance())));
     }
 
-    /** @throws LynseException the refusal; OutcomeUnknown if it may be decided, also later */
+    /**
+     * Proposes a command.
+     *
+     * @throws LynseException the rejection; OutcomeUnknown if the command may have been committed or may still be
+     */
     public Decided propose(ProposalId id, Command command, Deadline deadline) {
         return propose(id, OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build(), deadline);
     }
 
-    /** Gives the group its first image; one that has an image keeps it. */
+    /** Proposes the initial image. Has no effect if the Raft group already has one. */
     public void form(ProposalId id, ClusterImage first, Deadline deadline) {
         propose(id, OwnerEntry.newBuilder().setForm(ImageWire.image(first)).build(), deadline);
     }
@@ -114,7 +129,7 @@ public final class OwnerClient {
         });
     }
 
-    /** Confirmed by a majority of the owners. */
+    /** Reads the image, confirmed by a quorum. */
     public Held read(Deadline deadline) {
         return call(CallErrors.Kind.READ, () -> held(within(deadline).read(ReadImageRequest.getDefaultInstance())));
     }
@@ -124,8 +139,9 @@ public final class OwnerClient {
     }
 
     /**
-     * Hears what changes after a position, until the deadline, an interrupt or a failure.
-     * @param silence the longest time without a word of this owner, which speaks once a second
+     * Streams the changes after a position, until the deadline, an interrupt or a failure.
+     *
+     * @param silence the idle timeout; an owner sends a heartbeat once per second
      */
     public void watch(String clusterId, long after, Deadline deadline, Duration silence, Consumer<News> listener) {
         call(CallErrors.Kind.READ, () -> {
@@ -137,7 +153,7 @@ public final class OwnerClient {
                     position = event.getPosition();
                 }
             } finally {
-                events.cancel("heard enough", null);
+                events.cancel("watch ended", null);
             }
             return true;
         });
@@ -148,7 +164,7 @@ public final class OwnerClient {
         try {
             return events.read(silence.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException silent) {
-            throw Status.UNAVAILABLE.withDescription("no word for " + silence.toMillis() + " ms").asException();
+            throw Status.UNAVAILABLE.withDescription("no heartbeat for " + silence.toMillis() + " ms").asException();
         }
     }
 
@@ -159,16 +175,22 @@ public final class OwnerClient {
         };
     }
 
-    /** @param owners who forms the group now; none: they exist and will take this node in */
+    /**
+     * Makes the node join a Raft group.
+     *
+     * @param owners the initial membership of a new group; empty if the group exists and will add this node
+     */
     public OwnerState join(UUID group, List<OwnerState.Owner> owners, Deadline deadline) {
         var request = JoinOwnersRequest.newBuilder().setGroupId(group.toString()).addAllOwners(owners.stream().map(OwnerClient::message).toList()).build();
         return call(CallErrors.Kind.WRITE, () -> state(within(deadline).join(request)));
     }
 
     /**
-     * @param expected who they are now
-     * @param lease    under which it was decided
-     * @throws LynseException Conflict if others are, or the lease has changed hands
+     * Changes the membership of the Raft group.
+     *
+     * @param expected the current owners
+     * @param lease the lease epoch of the decision
+     * @throws LynseException Conflict if the current owners differ, or the lease epoch has changed
      */
     public OwnerState change(List<OwnerState.Owner> expected, List<OwnerState.Owner> owners, LeaseEpoch lease, Deadline deadline) {
         var request = ChangeOwnersRequest.newBuilder()
@@ -210,14 +232,14 @@ public final class OwnerClient {
         try {
             return call.get();
         } catch (StatusException | StatusRuntimeException failed) {
-            // Without this a node that is back would be found up to two minutes late.
+            // Without this reset, gRPC could take up to two minutes to reconnect to a node that is back.
             if (Status.fromThrowable(failed).getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
             throw CallErrors.of(node, kind, failed);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is stopping"), stopped);
+            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is shutting down"), stopped);
         } catch (IllegalArgumentException garbled) {
-            throw new LynseException(new LynseError.Internal(node + " sent metadata that cannot be read: " + garbled.getMessage()), garbled);
+            throw new LynseException(new LynseError.Internal(node + " sent invalid metadata: " + garbled.getMessage()), garbled);
         }
     }
 }

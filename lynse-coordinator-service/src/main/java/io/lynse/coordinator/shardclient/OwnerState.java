@@ -10,24 +10,28 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node said it is to the cluster's metadata.
+ * The state that a node reports about its role in the cluster metadata.
  *
- * @param group     the Raft group whose owner it is; null: none
- * @param clusterId the cluster that the group decides; null: no owner, or the group has not been given its first image
- * @param role      leader, follower, candidate or listener; empty: no owner
- * @param owners    the committed ones, by node id
- * @param leader    null: unknown
- * @param applied   position in the group's log up to which its image is built
- * @param metaEpoch of that image
- * @param term      Raft's; who answers from a later one knows more
- * @param closed    whether Raft has ended there: an owner must then be restarted, one that has left is told of the group again
- * @param memberOf  the cluster in which it has its place, on its disk, owner or not; null: none
+ * @param group the Raft group of which it is an owner, or null if there is none
+ * @param clusterId the cluster in that group's image; null if the node is not an owner or the group has no image yet
+ * @param role leader, follower, candidate or listener; empty if the node is not an owner
+ * @param owners the committed membership, sorted by node id
+ * @param leader the Raft leader, or null if unknown
+ * @param applied the log position that its image reflects
+ * @param metaEpoch the meta epoch of that image
+ * @param term the Raft term; a report with a higher term is more recent
+ * @param closed whether its Raft server has stopped; a current owner must then be restarted, and a removed one must join again
+ * @param memberOf the cluster that it has joined as a shard node, according to its disk; null if there is none
  */
 public record OwnerState(
         NodeId node, @Nullable UUID group, @Nullable String clusterId, RaftRole role, List<Owner> owners, @Nullable NodeId leader, long applied, long metaEpoch,
         long term, boolean closed, @Nullable String memberOf) {
 
-    /** @param address host:port of its gRPC */
+    /**
+     * One member of the Raft group.
+     *
+     * @param address its gRPC {@code host:port}
+     */
     public record Owner(NodeId node, String address) {}
 
     public OwnerState {
@@ -38,16 +42,17 @@ public record OwnerState(
         return Optional.ofNullable(group);
     }
 
-    /** Whether it has the group's folder and the group counts it in. */
+    /** Returns whether the node stores the group's data and is in its membership. */
     public boolean isOwner() {
         return owners.stream().anyMatch(owner -> owner.node().equals(node));
     }
 
     /**
-     * What it keeps, held against what others said. An owner that was taken out keeps its old copy, and counts as one that keeps nothing as soon as all
-     * whom it left the metadata to were heard: they know more, or have lost it. One that was down then still lists itself: another former owner knows better.
+     * Returns this state, without the leftover metadata if the node is a removed owner.
      *
-     * @param heard who answered, by the address of its gRPC
+     * <p>A removed owner keeps its old data. That data is ignored once all its successors have responded, because they either have newer data or have lost it. An owner that was down during its removal still lists itself, so the most recent membership of any node is used.
+     *
+     * @param heard the state of every responding node, by gRPC address
      */
     public OwnerState besides(Map<String, OwnerState> heard) {
         List<Owner> successors = heard.values().stream()

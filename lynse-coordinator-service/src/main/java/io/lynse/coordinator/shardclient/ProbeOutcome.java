@@ -2,7 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import io.lynse.coordinator.status.NodeState;
 
-/** What one probe brought, by one way. */
+/** The outcome of one probe over one transport. */
 public sealed interface ProbeOutcome {
 
     record Answered(NodeReport report) implements ProbeOutcome {}
@@ -12,13 +12,13 @@ public sealed interface ProbeOutcome {
 
     record NoAnswer(String reason, Contact contact) implements ProbeOutcome {}
 
-    /** How far a call came that was not answered. */
+    /** How far the connection of a failed call got. */
     enum Contact {
-        /** The machine was reached, and nobody listens there. */
+        /** The host refused the connection. */
         REFUSED,
-        /** No connection was made. */
+        /** No connection was established. */
         NONE,
-        /** There was a connection; whether it still carries anything is not known. */
+        /** A connection was established, but it may no longer work. */
         MADE
     }
 }

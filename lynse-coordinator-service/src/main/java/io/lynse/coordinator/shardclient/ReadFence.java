@@ -3,15 +3,15 @@ package io.lynse.coordinator.shardclient;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
 
-/** Travels with every read: what the group's members must know of each other before one of them answers. */
+/** The fencing token of a read, with the confirmation that a member needs before it responds. */
 public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmation) {
 
     public enum Confirmation {
-        /** The primary answers, or an active member which it confirms. */
+        /** The primary serves the read, or an in-sync replica does with the primary's confirmation. */
         PRIMARY,
-        /** The primary answers, which all whom it waits for confirm. */
+        /** The primary serves the read after all in-sync members have confirmed its epoch. */
         ALL,
-        /** An active member answers from what it knows to be committed. */
+        /** An in-sync member serves the read from its committed data, without confirmation. */
         NONE
     }
 

@@ -57,24 +57,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One shard node, over gRPC or, where its port for that cannot be reached, HTTP: the prober finds out ({@link #learn}). Every call
- * blocks until it is answered or the deadline has passed; callers run on virtual threads.
- * Failures are {@link LynseException}: what the node said, or what {@link CallErrors} makes of the transport's failure.
+ * Client for one shard node. It uses gRPC, or HTTP while the gRPC port is unreachable; the prober selects the transport through {@link #learn}. Every call blocks until it gets a response or its deadline passes, so callers run on virtual threads.
+ *
+ * <p>Failures are thrown as {@link LynseException}, with either the node's error or the transport failure as classified by {@link CallErrors}.
  */
 public final class ShardClient implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ShardClient.class);
 
-    /** Version of the entries this coordinator writes; a type's meaning never changes within a version. */
+    /** Format version of the entries that this coordinator writes. The meaning of an entry type never changes within a version. */
     private static final int ENTRY_VERSION = 1;
 
-    /** What the hits of one query take on the heap beside themselves, about: as a message, as a record, and merged with other groups'. */
+    /** Estimated fixed heap overhead per query, for the reply message, the decoded record and the merged result. */
     private static final long QUERY_BYTES = 512;
 
-    /** As many times the bytes of hits are on the heap meanwhile. */
+    /** Number of copies of the hits that are on the heap during a search. */
     private static final long HIT_COPIES = 3;
 
-    /** What a row that is read takes on the heap beside its vector and fields, about: its id, its stamp, its place among those of all groups. */
+    /** Estimated heap overhead per row read, excluding vector and fields: its id, its order stamp and its position in the merged result. */
     private static final long READ_ROW_BYTES = 256;
 
     private final NodeAddress address;
@@ -89,23 +89,25 @@ public final class ShardClient implements AutoCloseable {
         return address;
     }
 
-    /** By which way calls go now. */
+    /** Returns the transport that calls currently use. */
     public Transport transport() {
         return ways.now();
     }
 
     /**
      * Appends one entry and waits until it is applied.
-     * @return rows that a compaction removed; 0 for every other entry
-     * @throws LynseException why it was not appended; OutcomeUnknown if it may have been
+     *
+     * @return the number of rows removed if the entry is a compaction, otherwise 0
+     * @throws LynseException if the entry was not appended, or with OutcomeUnknown if it may have been
      */
     public EntryOutcome<Long> append(GroupFence fence, Entry entry, Deadline deadline) {
         return write(fence, entry, deadline, reply -> reply.getCompacted().getRemoved());
     }
 
     /**
-     * As {@link #append}, of a claim, which may be refused by KeyReused.
-     * @return the ids that the key stands for, given by this claim or by the same one before, if any are
+     * Appends a claim of an idempotency key, like {@link #append}. The claim may be rejected with KeyReused.
+     *
+     * @return the ids that this claim, or an earlier identical one, reserved for the key, if any
      */
     public EntryOutcome<Optional<Ids.Range>> claim(GroupFence fence, Entry entry, Deadline deadline) {
         return write(fence, entry, deadline, reply -> reply.getClaimed().hasIds()
@@ -128,7 +130,11 @@ public final class ShardClient implements AutoCloseable {
         return reply.hasRefused() ? new EntryOutcome.Refused<>(ErrorWire.error(reply.getRefused())) : new EntryOutcome.Done<>(result.apply(reply));
     }
 
-    /** @param memory counts what the answer takes; one message bounds it before */
+    /**
+     * Runs one query on the node.
+     *
+     * @param memory charged for the response after it arrives; until then, the message size limit bounds the response
+     */
     public GroupHits search(ReadFence fence, CollectionId collection, Query query, RequestMemory memory, Deadline deadline) {
         var request = SearchRequest.newBuilder()
                 .setFence(fence.message())
@@ -142,8 +148,10 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /**
-     * @param queries float32, one per row
-     * @param memory  counts what the answer takes
+     * Runs a batch of queries on the node.
+     *
+     * @param queries float32 vectors, one per query
+     * @param memory charged for the response
      */
     public GroupHits batchSearch(
             ReadFence fence, CollectionId collection, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
@@ -166,8 +174,9 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /**
-     * Rows that are named and missing are left out.
-     * @param memory where vectors and fields of the answer lie
+     * Reads the selected rows. Requested ids that do not exist are omitted.
+     *
+     * @param memory holds the vectors and fields of the response
      */
     public Rows readRows(
             ReadFence fence, CollectionId collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory,
@@ -194,7 +203,7 @@ public final class ShardClient implements AutoCloseable {
         return understood(call(CallErrors.Kind.READ, () -> within(deadline).describeCollection(request)), Wire::stats);
     }
 
-    /** Waits on the node until it has built the collection's index, at most as long. */
+    /** Waits up to {@code wait} for the node to finish building the collection's index. */
     public IndexProgress awaitIndex(GroupFence fence, CollectionId collection, Duration wait, Deadline deadline) {
         var request = AwaitIndexRequest.newBuilder()
                 .setFence(fence.message())
@@ -222,42 +231,44 @@ public final class ShardClient implements AutoCloseable {
     public void checkpoint(GroupFence fence, CollectionId collection, Deadline deadline) {
         var request = CheckpointRequest.newBuilder().setFence(fence.message()).setCollectionId(collection.value()).build();
         CheckpointReply done = call(CallErrors.Kind.READ, () -> within(deadline).checkpoint(request));
-        log.atDebug().addKeyValue("node", address).addKeyValue("folded_lsn", done.getFoldedLsn()).log("checkpoint");
+        log.atDebug().addKeyValue("node", address).addKeyValue("folded_lsn", done.getFoldedLsn()).log("checkpoint completed");
     }
 
     /**
-     * Has the primary take no new write, so that another member can lead, and waits until all is committed; or has it go on.
-     * @return whether it has handed over; false: not yet, or it was told to go on
+     * Begins or cancels a handover. During a handover the primary rejects new writes and waits until all pending writes are committed, so that another member can become the primary.
+     *
+     * @return true if the handover is complete; false if it is still in progress or was cancelled
      */
     public boolean handOver(GroupFence fence, boolean begin, Deadline deadline) {
         var request = HandOverRequest.newBuilder().setFence(fence.message()).setBegin(begin).build();
         return call(CallErrors.Kind.READ, () -> within(deadline).handOver(request)).getHandedOver();
     }
 
-    /** Has a replica give its copy up, so that its primary fills it from files. */
+    /** Marks a replica for rebuild from a snapshot of its primary. */
     public void giveUpCopy(GroupFence fence, Deadline deadline) {
         var request = GiveUpCopyRequest.newBuilder().setFence(fence.message()).build();
         GiveUpCopyReply _ = call(CallErrors.Kind.WRITE, () -> within(deadline).giveUpCopy(request));
     }
 
-    /** Shows the node its group's view and takes back how it is. Never throws: a prober wants to know in what way a node is silent. */
+    /** Sends the node its group assignment and returns its status. Never throws, because the prober needs to know how a probe failed. */
     public ProbeOutcome probe(View view, Deadline deadline) {
         return probe(view, ways.now(), deadline);
     }
 
-    /** As above, by that way. */
+    /** Like {@link #probe(View, Deadline)}, but over the given transport. */
     public ProbeOutcome probe(View view, Transport by, Deadline deadline) {
         return probe(by, ProbeRequest.newBuilder().setView(view.message()).setUri(address.uri()).setLeaseEpoch(view.image().lease().epoch().value()).build(), deadline);
     }
 
-    /** As {@link #probe(View, Deadline)}, of a node that is told nothing. */
+    /** Like {@link #probe(View, Deadline)}, but without sending an assignment. */
     public ProbeOutcome probe(Deadline deadline) {
         return probe(ways.now(), ProbeRequest.getDefaultInstance(), deadline);
     }
 
     /**
-     * Decides by a probe which way calls go from now on.
-     * @param http whether the node answered by HTTP, because it did not by gRPC
+     * Selects the transport for subsequent calls from the result of a probe.
+     *
+     * @param http whether the node responded over HTTP after it failed to respond over gRPC
      */
     public void learn(ProbeOutcome grpc, boolean http) {
         ways.learn(grpc, http);
@@ -270,14 +281,14 @@ public final class ShardClient implements AutoCloseable {
             Status status = Status.fromThrowable(failed);
             return switch (status.getCode()) {
                 case UNAUTHENTICATED, PERMISSION_DENIED ->
-                    new ProbeOutcome.Refused(NodeState.WRONG_KEY, "it refuses this coordinator's key: check --shard-api-key");
-                case UNIMPLEMENTED -> new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "it speaks another version of the protocol");
+                    new ProbeOutcome.Refused(NodeState.WRONG_KEY, "the node rejected this coordinator's API key; check --shard-api-key");
+                case UNIMPLEMENTED -> new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "the node uses an incompatible protocol version");
                 default -> Distrust.reason(status.getCause()) instanceof String distrust
                         ? new ProbeOutcome.Refused(NodeState.WRONG_CERTIFICATE, distrust)
                         : new ProbeOutcome.NoAnswer(CallErrors.reason(status), ways.contact(by, status));
             };
         } catch (IllegalArgumentException garbled) {
-            return new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "its answer makes no sense: " + garbled.getMessage());
+            return new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "the node's probe response is malformed: " + garbled.getMessage());
         }
     }
 
@@ -302,7 +313,7 @@ public final class ShardClient implements AutoCloseable {
         }
     }
 
-    /** What a part of an answer means. That is pure: whatever fails there lies in what the node sent. */
+    /** Decodes part of a response. Decoding is a pure function, so any failure means that the node sent malformed data. */
     private <M, T> T understood(M message, Function<M, T> meaning) {
         try {
             return meaning.apply(message);
@@ -312,10 +323,10 @@ public final class ShardClient implements AutoCloseable {
     }
 
     private LynseException unreadable(Exception garbled) {
-        return new LynseException(new LynseError.Internal(address + " sent an answer that cannot be read"), garbled);
+        return new LynseException(new LynseError.Internal(address + " sent a malformed response"), garbled);
     }
 
-    /** The same node as an owner of the cluster's metadata, which is asked by gRPC alone. */
+    /** Returns a client for this node in its role as a metadata owner. That client uses only gRPC. */
     public OwnerClient owner() {
         return new OwnerClient(address, ways.grpc());
     }

@@ -23,16 +23,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One client per node, with its channels; made at first use, kept until the end. Safe for use by several threads. */
+/** Holds one client, with its channels, per node. Clients are created on first use and kept until this object is closed. Thread-safe. */
 public final class ShardClients implements AutoCloseable {
 
-    /** Answers that are no stream are bounded by k, which the HTTP layer bounds; fields have no bound of their own. */
+    /** Size limit for one inbound message. The HTTP layer limits k, and thus the hits in a unary response, but fields have no limit of their own. */
     static final int INBOUND_BYTES_MAX = 64 << 20;
 
-    /** So that calls learn soon that a port is closed, and soon that it is open again. */
+    /** Short, so that calls quickly detect both that a port is closed and that it is open again. */
     private static final int CONNECT_MILLIS_MAX = 2000;
 
-    /** A connection that carries nothing any more ends, and with it what waits for an answer, unless the node says within that time that it is there. */
+    /** Idle time before a keepalive ping. If the ping times out, the connection is closed and its pending calls fail. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
     private static final Duration KEEP_ALIVE_PATIENCE = Duration.ofSeconds(5);
 
@@ -51,8 +51,10 @@ public final class ShardClients implements AutoCloseable {
     }
 
     /**
-     * @param apiKey sent with every call; null: none
-     * @param tls    whose certificates are believed
+     * Creates clients that connect over the network.
+     *
+     * @param apiKey sent with every call, or null for none
+     * @param tls the trust settings for verifying node certificates
      */
     public static ShardClients overNetwork(@Nullable String apiKey, Tls tls) {
         var callbacks = Executors.newVirtualThreadPerTaskExecutor();
@@ -68,12 +70,16 @@ public final class ShardClients implements AutoCloseable {
         }, HttpChannel.Means.bearing(apiKey, tls), callbacks);
     }
 
-    /** Over whatever channels a test makes. */
+    /** Creates clients on custom channels, for tests. */
     public static ShardClients over(Function<NodeAddress, ManagedChannel> channels) {
         return new ShardClients(channels, HttpChannel.Means.bearing(null, Tls.NONE), Executors.newVirtualThreadPerTaskExecutor());
     }
 
-    /** @param uri of a member, as the cluster's image writes it */
+    /**
+     * Returns the client for a node.
+     *
+     * @param uri the member's URI, as written in the cluster image
+     */
     public ShardClient at(String uri) {
         return clients.computeIfAbsent(uri, key -> {
             NodeAddress address = NodeAddress.parse(key);
@@ -83,7 +89,11 @@ public final class ShardClients implements AutoCloseable {
         });
     }
 
-    /** @param listener hears a node's address as soon as a connection to it has ended, though nobody has asked anything. Never blocks */
+    /**
+     * Sets the listener for lost connections.
+     *
+     * @param listener receives a node's address as soon as a connection to it closes, even if no call is in progress; must not block
+     */
     public void whenLost(Consumer<String> listener) {
         lost = listener;
     }

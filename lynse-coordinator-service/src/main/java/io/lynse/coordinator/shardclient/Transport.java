@@ -2,17 +2,17 @@ package io.lynse.coordinator.shardclient;
 
 import java.util.Locale;
 
-/** By which way a node's data calls go: the same messages either way. */
+/** The transport for a node's data calls. Both transports carry the same messages. */
 public enum Transport {
     GRPC,
-    /** While no connection to the node's gRPC port can be made. What needs that port, replication and the cluster's metadata, has no other way. */
+    /** Fallback while the node's gRPC port is unreachable. Replication and metadata calls have no fallback. */
     HTTP;
 
     /**
-     * The way from now on. HTTP is for a port that cannot be reached: a node that is merely slow would not be faster there, and one that refuses
-     * to talk would refuse there, too.
-     * @param grpc what a probe by gRPC brought
-     * @param http whether one by HTTP was answered
+     * Returns the transport to use after a probe. HTTP is used only if the gRPC port is unreachable: a slow node would be no faster over HTTP, and a node that rejects calls would reject them there too.
+     *
+     * @param grpc the result of the gRPC probe
+     * @param http whether an HTTP probe got a response
      */
     Transport after(ProbeOutcome grpc, boolean http) {
         return switch (grpc) {

@@ -9,20 +9,18 @@ import java.io.IOException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends a message in chunks, each made when the transport can take it: of a large one that lies outside the heap, a chunk at a time is on
- * it. The message stays as it is, and can be sent again.
- */
+/** Sends a message in chunks. Each chunk is created when the transport is ready for it, so only one chunk of a large off-heap message is on the heap at a time. The message is not modified and can be sent again. */
 final class Upload {
 
-    /** Below half a region of the collector's at a heap of 512 MB: larger arrays would each take whole regions. */
+    /** Less than half a G1 region at a 512 MB heap. Larger arrays would be humongous allocations that take whole regions. */
     private static final int CHUNK_BYTES = 256 << 10;
 
     private Upload() {}
 
     /**
-     * Returns when everything is sent, or the call is closed; reading from it tells.
-     * @param request makes a message of the call of a chunk
+     * Returns when the whole message is sent or the call is closed. The caller reads from the call to get the outcome.
+     *
+     * @param request wraps a chunk in the call's request message
      */
     static <Q> void send(BulkMessage message, BlockingClientCall<Q, ?> call, Function<ByteString, Q> request)
             throws StatusException, InterruptedException {
@@ -32,7 +30,7 @@ final class Upload {
             ended.rethrow();
             return;
         } catch (IOException | RuntimeException broken) {
-            call.cancel("the message cannot be sent to its end", broken);
+            call.cancel("failed to send the complete message", broken);
             throw broken instanceof RuntimeException bug ? bug : new IllegalStateException(broken);
         }
         call.halfClose();
@@ -46,7 +44,7 @@ final class Upload {
         }
     }
 
-    /** Carries the end of a call through the stream that was being written. */
+    /** Propagates the end of a call through the output stream that is being written. */
     private static final class Ended extends IOException {
 
         Ended(@Nullable Exception why) {
@@ -57,7 +55,7 @@ final class Upload {
             switch (getCause()) {
                 case StatusException status -> throw status;
                 case InterruptedException stopped -> throw stopped;
-                case null, default -> {} // closed: it has its status
+                case null, default -> {} // The call is closed. The next read returns its status.
             }
         }
     }

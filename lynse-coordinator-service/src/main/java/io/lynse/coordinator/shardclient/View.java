@@ -10,10 +10,10 @@ import io.lynse.wire.v1.Replica;
 import java.util.List;
 
 /**
- * A shard group as its members are told of it.
+ * The configuration of a shard group, as the coordinator sends it to the members.
  *
- * @param coordinatorUri whom a member names to a client that came to the wrong door
- * @param owners         addresses of the nodes that keep the metadata: whom a primary asks to change its set
+ * @param coordinatorUri the address that a member gives to a client that should have called a coordinator
+ * @param owners addresses of the metadata owners, to which a primary proposes changes of its in-sync set
  */
 public record View(ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
 

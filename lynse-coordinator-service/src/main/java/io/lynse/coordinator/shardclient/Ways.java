@@ -8,7 +8,7 @@ import io.lynse.model.Deadline;
 import io.lynse.wire.v1.ShardGrpc;
 import java.util.concurrent.TimeUnit;
 
-/** Both ways to one node, and which one its calls take now ({@link Transport} decides). Safe for use by several threads. */
+/** The gRPC and HTTP transports to one node, and the one currently in use (see {@link Transport}). Thread-safe. */
 final class Ways implements AutoCloseable {
 
     private final ManagedChannel grpc;
@@ -31,22 +31,22 @@ final class Ways implements AutoCloseable {
     }
 
     ShardGrpc.ShardBlockingV2Stub stub(Transport by, Deadline deadline) {
-        // A node that came back is found at once, not when gRPC's growing pause between attempts is over.
+        // Reconnect to a restarted node immediately, instead of waiting for gRPC's exponential backoff.
         if (by == Transport.GRPC && grpc.getState(false) == ConnectivityState.TRANSIENT_FAILURE) grpc.resetConnectBackoff();
         return (by == Transport.GRPC ? byGrpc : byHttp).withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** How far a call came that ended so, just now. */
+    /** Returns how far the connection got for a call that has just failed with this status. */
     Contact contact(Transport by, Status status) {
         if (CallErrors.refused(status)) return Contact.REFUSED;
-        // A call that waits for its connection when its time is over says no more than that its time is over.
+        // A call that times out while it waits for a connection reports only the timeout, so check the channel state.
         boolean waits = by == Transport.GRPC && status.getCode() == Status.Code.DEADLINE_EXCEEDED && grpc.getState(false) != ConnectivityState.READY;
         return waits || CallErrors.neverConnected(status.getCause()) ? Contact.NONE : Contact.MADE;
     }
 
-    /** As {@link ShardClient#learn}. */
+    /** See {@link ShardClient#learn}. */
     void learn(ProbeOutcome outcome, boolean http) {
-        // The node is well, so the connection may be dead and nobody has said so, as behind a firewall that drops. The next call makes a fresh one.
+        // The node is healthy, so the gRPC connection may be half-open, for example behind a firewall that drops packets. Make the next call reconnect.
         if (http && outcome instanceof ProbeOutcome.NoAnswer(_, Contact contact) && contact == Contact.MADE) grpc.enterIdle();
         now = now.after(outcome, http);
     }

@@ -1,4 +1,4 @@
-/** Channels, deadlines and errors towards shard nodes. */
+/** Clients for shard nodes: channels, deadlines and error mapping. */
 @NullMarked
 package io.lynse.coordinator.shardclient;
 

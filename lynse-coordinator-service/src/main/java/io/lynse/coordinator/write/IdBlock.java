@@ -3,21 +3,20 @@ package io.lynse.coordinator.write;
 import io.lynse.model.Ids;
 
 /**
- * The integer ids of one collection that this coordinator may give away. They come out of blocks that the metadata gives away for
- * good: the first block is exactly as long as asked, later ones double up to a bound, so that a small collection has ids without
- * gaps and a bulk load few proposals. A block whose grant got lost is lost: the next one begins behind it. Asks, and is told; no
- * thread, no clock. Not safe for use by several threads.
+ * The integer ids of one collection that this coordinator may assign. Ids come from blocks that the cluster metadata allocates permanently. The first block has exactly the requested size, and later blocks double up to a limit. A small collection therefore has no gaps in its ids, and a bulk load needs few proposals. If the response to an allocation is lost, that block is skipped.
+ *
+ * <p>This is a pure state machine with no I/O, threads or clock. Not thread-safe.
  */
 public final class IdBlock {
 
-    /** What becomes of a wish for ids. */
+    /** The result of a request for ids. */
     public sealed interface Next {
         record Taken(Ids.Range ids) implements Next {}
 
-        /** The lowest id that no stored row of the collection reaches is to be found out; {@link #floor} follows. */
+        /** The caller must find the lowest id above all stored rows of the collection and pass it to {@link #floor}. */
         record AskFloor() implements Next {}
 
-        /** The metadata is to give so many ids, none below {@code atLeast}; {@link #granted} follows, or nothing. */
+        /** The caller must allocate {@code count} ids, none below {@code atLeast}, in the metadata, and call {@link #granted} on success. */
         record Ask(long count, long atLeast) implements Next {}
     }
 
@@ -28,7 +27,7 @@ public final class IdBlock {
     private long lastBlock;
     private long atLeast = -1;
 
-    /** @param count at least 1 */
+    /** Takes {@code count} consecutive ids (at least 1), or returns what the caller must do first. */
     public Next take(int count) {
         if (atLeast < 0) return new Next.AskFloor();
         long missing = count - (end - next);
@@ -43,7 +42,7 @@ public final class IdBlock {
     }
 
     public void granted(long first, long count) {
-        if (first != end) next = first; // another coordinator came between: the rest of the old block is lost
+        if (first != end) next = first; // another coordinator allocated in between, so skip the rest of the old block
         end = first + count;
         lastBlock = count;
     }

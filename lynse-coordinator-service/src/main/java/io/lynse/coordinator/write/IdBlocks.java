@@ -18,14 +18,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
- * Integer ids that nobody chose, an {@link IdBlock} per collection. What is left of a block when this process ends is lost.
+ * Generates integer ids, with one {@link IdBlock} per collection. Ids left in a block when the process exits are never used.
  *
- * <p>Explicit writes tell the metadata nothing, so a block may run into an id that a client chose: the group then refuses the row,
- * and {@link #forget} makes the next block start above everything that is stored.
+ * <p>Writes with explicit ids do not update the metadata, so a generated id can collide with one that a client chose. The group then rejects the row, and {@link #forget} makes the next block start above all stored ids.
  */
 final class IdBlocks {
 
-    /** Longer than one waits for a group that restarts. Those before may all wait for metadata that cannot decide, one after the other. */
+    /** Maximum wait for a collection's lock. It is longer than the wait for a restarting group. Without it, queued requests would each wait in turn for unavailable metadata. */
     private static final Duration TURN_MAX = Duration.ofSeconds(20);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -37,22 +36,19 @@ final class IdBlocks {
         this.authority = authority;
     }
 
-    /** The lowest id that no stored row of a collection reaches; asked at first use and after a collision. */
+    /** Finds the lowest id above all stored rows of a collection. Called on first use and after a collision. */
     interface Floor {
         long ask();
     }
 
-    /** @param count at least 1 */
+    /** Takes {@code count} consecutive ids (at least 1). */
     Ids.Range take(CollectionId collection, int count, Floor floor, Deadline deadline) {
         Blocks blocks = collections.computeIfAbsent(collection, Blocks::new);
         forgetDropped();
         return blocks.take(count, floor, deadline);
     }
 
-    /**
-     * Nobody tells of a drop. Of a collection that is too new for the image here, the rest of a block is lost at most: what the metadata gave, it gives to
-     * nobody else.
-     */
+    /** Evicts dropped collections, for which there is no notification. Evicting a collection that is newer than the local image is safe: it only wastes the rest of a block, because the metadata never allocates an id twice. */
     private void forgetDropped() {
         Collection<CollectionImage> declared = authority.image().collections().values();
         if (collections.size() <= declared.size()) return;
@@ -84,7 +80,7 @@ final class IdBlocks {
 
         Ids.Range take(int count, Floor floor, Deadline deadline) {
             if (!locked(deadline.atMost(TURN_MAX))) {
-                throw new LynseException(new LynseError.Unavailable("requests before this one still wait for the cluster's metadata, or a shard group, to give ids of collection " + collection, RETRY_AFTER));
+                throw new LynseException(new LynseError.Unavailable("timed out generating ids for collection " + collection + ": earlier requests are still waiting for the cluster metadata or a shard group", RETRY_AFTER));
             }
             try {
                 while (true) {

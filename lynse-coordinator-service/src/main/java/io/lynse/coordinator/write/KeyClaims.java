@@ -16,22 +16,28 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Claims keys in their home groups, see {@link KeyedRequest}. */
+/** Claims idempotency keys in their home groups. See {@link KeyedRequest}. */
 final class KeyClaims {
 
     private final GroupCalls groups;
     private final Duration attemptMax;
 
-    /** @param attemptMax longest time one primary has for one claim */
+    /**
+     * Creates the service.
+     *
+     * @param attemptMax timeout for one claim attempt on one primary
+     */
     KeyClaims(GroupCalls groups, Duration attemptMax) {
         this.groups = groups;
         this.attemptMax = attemptMax;
     }
 
     /**
-     * @param ids for the rows that need some; null: none do
-     * @return the ids that the claim stands for, if any: the given ones, or those of the same claim before
-     * @throws LynseException KeyReused: another request has the key; Unavailable. No row was sent yet
+     * Claims the request's key. No row has been sent at this point.
+     *
+     * @param ids the ids to reserve for rows without one, or null if all rows have ids
+     * @return the reserved ids, if any: either {@code ids}, or the ids of an earlier identical claim
+     * @throws LynseException KeyReused if a different request used the key, or Unavailable
      */
     Optional<Ids.Range> claim(CollectionImage collection, KeyedRequest request, RequestId claim, Ids.@Nullable Range ids, Deadline deadline) {
         Entry entry = Entry.claimKey(claim, ids);
@@ -39,7 +45,7 @@ final class KeyClaims {
                 () -> groups.write(home(collection, request.key()), attemptMax, deadline, (node, fence, attempt) -> node.claim(fence, entry, attempt)));
     }
 
-    /** The group that would keep the row with the key as its id. */
+    /** Returns the group that would store a row whose id is the key. */
     private static ShardGroupId home(CollectionImage collection, IdempotencyKey key) {
         BucketTable table = collection.table();
         return table.groupOf(new BucketHash(collection.name(), table.bucketCount()).bucketOf(RowId.of(key.text())));

@@ -8,24 +8,20 @@ import io.lynse.model.RequestId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request under a client's key, as the groups get to know it. First it claims the key in one group, its home, whatever groups its
- * rows go to: so another request under the key is found out before a row of it is written. Then it sends the parts, under write ids that
- * follow from the key as well. A request without ids has new ones in each round for the rows that a group refused in the one before; a
- * claim for these rows keeps them, so that a repeat gets the same, and comes to the same parts.
+ * Derives the write ids for a request that has an idempotency key. The request first claims the key in one group, the key's home group, regardless of where its rows go. A different request with the same key is therefore detected before any of its rows is written. The request then sends its parts with write ids derived from the key.
  *
- * <p>A group may forget a claim or a part before another one does, as each log goes on at its own pace. So a part's write id holds the
- * ids that the claim gave, and its digest the rows that it has: what is sent is either exactly what the group remembers, or new to it,
- * or refused.
+ * <p>If ids are generated, each round assigns new ids to the rows that a group rejected in the previous round. A claim for those rows records the ids, so that a retry gets the same ids and produces the same parts.
  *
- * @param digest of the whole request
+ * <p>Each group's log advances at its own rate, so one group can expire a claim or a part before another. A part's write id therefore includes the claimed ids, and its digest covers its rows. A part that is sent again is then either identical to the cached one, new to the group, or rejected.
+ *
+ * @param digest the digest of the whole request
  */
 record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
 
     /**
-     * The first round's claim is the key's own, whatever rows the request has. Later ones are named after their rows: which rows need
-     * new ids depends on the groups that answer, and a repeat may meet others.
+     * Returns the request id of a claim. The first round's claim depends only on the key. Later claims also depend on their rows, because which rows need new ids depends on which groups respond, and that can differ on a retry.
      *
-     * @param rows places of those that need ids together in this round
+     * @param rows positions of the rows that get ids together in this round
      */
     RequestId claim(int round, int[] rows) {
         long part = RequestDigest.ofPart(digest, rows);
@@ -33,12 +29,16 @@ record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
         return new RequestId(key.writeId(collection, name), part);
     }
 
-    /** Of the only claim of a request that names its ids. */
+    /** Returns the request id of the only claim of a request with explicit ids. */
     RequestId claim() {
         return claim(0, new int[0]);
     }
 
-    /** @param given ids that the parts' rows got from a claim; null: the request named them */
+    /**
+     * Returns the write ids for the request's parts.
+     *
+     * @param given the ids that a claim reserved for the rows, or null if the request has explicit ids
+     */
     PartIds parts(Ids.@Nullable Range given) {
         String source = given == null ? "rows" : "rows from " + given.start();
         return part -> new RequestId(key.writeId(collection, source), RequestDigest.ofPart(digest, part.rows()));

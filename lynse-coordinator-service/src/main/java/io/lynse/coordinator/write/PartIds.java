@@ -4,12 +4,16 @@ import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.model.RequestId;
 import java.util.function.Supplier;
 
-/** By what a group knows its part of one request when it comes again. */
+/** Assigns the id by which a group recognizes a retry of its part of a request. */
 interface PartIds {
 
     RequestId of(Part part);
 
-    /** Of a request that nobody will send again. @param random gives 16 random bytes */
+    /**
+     * Returns random write ids, for a request without an idempotency key.
+     *
+     * @param random supplies 16 random bytes
+     */
     static PartIds nameless(Supplier<byte[]> random) {
         return part -> new RequestId(random.get(), 0);
     }

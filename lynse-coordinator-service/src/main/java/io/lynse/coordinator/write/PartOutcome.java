@@ -5,9 +5,9 @@ import io.lynse.error.LynseError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of the rows that went to one shard group.
+ * The outcome of the rows that were sent to one shard group.
  *
- * @param error null: written
+ * @param error the failure, or null if the rows were written
  */
 public record PartOutcome(Part part, @Nullable LynseError error) {
 
@@ -16,7 +16,7 @@ public record PartOutcome(Part part, @Nullable LynseError error) {
     public Fate fate() {
         return switch (error) {
             case null -> Fate.WRITTEN;
-            // The node's own fault or a silent one: it may have been appended all the same.
+            // After an internal error or a timeout, the node may still have appended the entry.
             case LynseError.OutcomeUnknown _, LynseError.Internal _ -> Fate.UNKNOWN;
             default -> Fate.REFUSED;
         };

@@ -5,14 +5,18 @@ import io.lynse.error.LynseException;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** What is done before rows are sent: a dimension is fixed, ids are taken, a key is claimed. Each may be done twice. */
+/** Runs the steps that precede sending rows: fixing the dimension, allocating ids and claiming a key. Each step is idempotent. */
 final class Preparation {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private Preparation() {}
 
-    /** @throws LynseException never OutcomeUnknown or DeadlineExceeded: what is unknown of the step is known of the rows, none was sent */
+    /**
+     * Runs one step.
+     *
+     * @throws LynseException never with OutcomeUnknown or DeadlineExceeded; these become Unavailable, because no row has been sent yet
+     */
     static <T> T step(Supplier<T> step) {
         try {
             return step.get();

@@ -30,16 +30,16 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a batch by shard group, sends the parts at the same time, and tells what became of every row. */
+/** Splits a batch by shard group, sends the parts in parallel, and reports the outcome of every row. */
 public final class WriteService {
 
-    /** Longest time one primary has for one part, beside what its bytes take. */
+    /** Timeout for one attempt to write one part, excluding the allowance for its size. */
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(15);
 
-    /** Of a network and a disk that are slow and still good: 4 MB/s. */
+    /** The throughput that the size allowance assumes: 4 MB/s, for a slow but healthy network and disk. */
     private static final long ATTEMPT_BYTES_PER_MILLI = 4_000;
 
-    /** Generated ids that keep running into chosen ones: after so many rounds somebody writes faster than we ask. */
+    /** Maximum rounds of collisions between generated and explicit ids. More rounds mean that a client inserts ids faster than new ones can be allocated. */
     private static final int COLLISIONS_MAX = 16;
 
     private final MetadataAuthority authority;
@@ -49,7 +49,11 @@ public final class WriteService {
     private final HybridClock clock;
     private final PartIds nameless;
 
-    /** @param writeIds gives 16 random bytes */
+    /**
+     * Creates the service.
+     *
+     * @param writeIds supplies 16 random bytes
+     */
     public WriteService(MetadataAuthority authority, GroupCalls groups, HybridClock clock, Supplier<byte[]> writeIds) {
         this.authority = authority;
         this.groups = groups;
@@ -60,12 +64,13 @@ public final class WriteService {
     }
 
     /**
-     * @param key    of the client, for a request that may come again; null: it has none
-     * @param memory in which the batch lies; parts are sent from there
-     * @param floor  lowest integer id that no row of the collection reaches; asked only when ids must be generated
+     * Writes a batch of rows.
+     *
+     * @param key the client's idempotency key, or null
+     * @param memory holds the batch; the parts are sent directly from it
+     * @param floor supplies the lowest integer id above all rows of the collection; called only if ids must be generated
      * @return one id per row, in row order
-     * @throws LynseException InvalidArgument when refused as a whole; PartialWrite when some groups took their part and others did not;
-     *         KeyReused when another request has the key
+     * @throws LynseException InvalidArgument if the whole batch is rejected, PartialWrite if only some groups wrote their part, or KeyReused if a different request used the key
      */
     public Ids write(
             CollectionImage collection, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Supplier<Long> floor, Deadline deadline) {
@@ -75,7 +80,7 @@ public final class WriteService {
         Ids ids = batch.ids();
         KeyedRequest keyed = key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(batch));
         fixDimension(collection, batch.vectors().dimension(), deadline);
-        // One stamp for all groups, and whenever a part is sent again: places tell the rows apart. A repeat by the client has its own.
+        // All groups and all resent parts share one stamp; the row position breaks ties. A client retry gets a new stamp.
         long stamp = clock.next();
         return ids == null
                 ? generated(collection, batch, keyed, memory, stamp, floor, deadline)
@@ -89,7 +94,7 @@ public final class WriteService {
         return ids;
     }
 
-    /** Claims the key, if there is one, for a request that names its ids. */
+    /** Claims the idempotency key, if any, of a request with explicit ids. */
     private PartIds claimed(CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
         if (keyed == null) return nameless;
         claims.claim(collection, keyed, keyed.claim(), null, deadline);
@@ -99,15 +104,12 @@ public final class WriteService {
     /**
      * Rows that get their ids together.
      *
-     * @param round     how often a group refused them, because somebody else had chosen one of theirs
-     * @param refusedBy that group; null in the first round
+     * @param round how many times a group has rejected the rows because of an id collision
+     * @param refusedBy the group that last rejected them, or null in the first round
      */
     private record Share(int[] rows, int round, @Nullable ShardGroupId refusedBy) {}
 
-    /**
-     * Rows whose id somebody else chose meanwhile are refused by their group, and get new ones; all others keep theirs. What one group
-     * refused is a share of its own, as each repeat may find other groups that answer.
-     */
+    /** Writes rows with generated ids. If a generated id collides with an explicit one, the group rejects its part and those rows get new ids. All other rows keep theirs. Each rejected part is retried separately, because different groups may respond on each client retry. */
     private Ids generated(
             CollectionImage collection, RowBatch batch, @Nullable KeyedRequest keyed, RequestMemory memory, long stamp, Supplier<Long> floor,
             Deadline deadline) {
@@ -123,7 +125,7 @@ public final class WriteService {
                 taken = idsFor(share, collection, keyed, floor, deadline);
             } catch (LynseException none) {
                 if (share.refusedBy() == null) throw none;
-                // Other rows may be written by now: what became of these is one part of the answer.
+                // Other rows may already be written, so report this failure as one part of the result.
                 settled.add(new PartOutcome(new Part(share.refusedBy(), rows), none.error()));
                 continue;
             }
@@ -155,12 +157,16 @@ public final class WriteService {
         return outcome.error() instanceof LynseError.InvalidArgument(String field, _) && field.equals("ids");
     }
 
-    /** Parts of some of the rows, as positions in the whole request. */
+    /** Converts the row positions of the parts from a subset of the rows to the whole request. */
     private static List<Part> positioned(List<Part> parts, int[] rows) {
         return parts.stream().map(part -> new Part(part.group(), Arrays.stream(part.rows()).map(row -> rows[row]).toArray())).toList();
     }
 
-    /** Sets or lifts tombstones; unknown ids are ignored by their group. @param key as above */
+    /**
+     * Sets or clears tombstones. Unknown ids are ignored.
+     *
+     * @param key the client's idempotency key, or null
+     */
     public void mark(CollectionImage collection, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
         if (ids.size() == 0) return;
         PartIds named = claimed(collection, key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(ids, deleted)), deadline);
@@ -181,7 +187,7 @@ public final class WriteService {
 
     private List<PartOutcome> send(
             List<Part> parts, PartIds named, BiFunction<Part, RequestId, Entry> entries, RequestMemory memory, Deadline deadline) {
-        // A request that is given up leaves the parts that are under way.
+        // Each part retains the memory, because parts in flight outlive an abandoned request.
         List<Result<Long>> results = groups.inParallel(
                 parts, part -> memory.held(() -> send(part, entries.apply(part, named.of(part)), deadline)));
         var outcomes = new ArrayList<PartOutcome>(parts.size());
@@ -207,7 +213,7 @@ public final class WriteService {
         if (row >= 0) throw new LynseException(LynseError.invalid("vectors", "vectors[" + row + "] has a component that is not finite"));
     }
 
-    /** Before any group is written: two first inserts of different length must not each win in one group. */
+    /** Runs before any group is written, so that two concurrent first inserts cannot fix different dimensions in different groups. */
     private void fixDimension(CollectionImage collection, int dimension, Deadline deadline) {
         if (collection.dimension() == dimension) return;
         if (collection.dimension() != 0) {

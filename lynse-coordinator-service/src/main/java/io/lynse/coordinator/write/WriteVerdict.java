@@ -9,20 +9,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What a client is told about a batch over several shard groups. Nothing is silently partial. */
+/** Combines the outcomes of a batch's parts into the error for the client. A partial write is always reported. */
 public final class WriteVerdict {
 
     private WriteVerdict() {}
 
     /**
-     * @param ids of all rows, by position in the request
-     * @return empty if every row was written; the refusal itself if no row was and all fates are known; else every id in one list
+     * Returns the error for the batch, if any.
+     *
+     * @param ids the ids of all rows, by position in the request
+     * @return empty if every row was written; the first error if all parts were rejected, or all have an unknown outcome; otherwise a PartialWrite that lists every id
      */
     public static Optional<LynseError> of(List<PartOutcome> outcomes, Ids ids) {
         var failed = outcomes.stream().filter(outcome -> outcome.fate() != Fate.WRITTEN).toList();
         if (failed.isEmpty()) return Optional.empty();
         LynseError first = Objects.requireNonNull(failed.getFirst().error());
-        // One kind of failure and no row written: the caller can act on the failure itself.
+        // No row was written and all parts failed alike, so the caller can act on the error itself.
         if (failed.size() == outcomes.size() && outcomes.stream().map(PartOutcome::fate).distinct().count() == 1) return Optional.of(first);
         List<RowId> written = idsOf(outcomes, Fate.WRITTEN, ids);
         List<RowId> refused = idsOf(outcomes, Fate.REFUSED, ids);

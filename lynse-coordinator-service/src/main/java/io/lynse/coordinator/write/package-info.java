@@ -1,4 +1,4 @@
-/** Splits a batch by shard group, sends the parts, tells what became of every row; ids that nobody chose. */
+/** The write path: generates ids, splits a batch by shard group, sends the parts and reports the outcome of every row. */
 @NullMarked
 package io.lynse.coordinator.write;
 

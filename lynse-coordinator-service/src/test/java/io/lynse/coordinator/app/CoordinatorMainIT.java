@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A coordinator that cannot start says why in one line, and ends with an exit code of its own. */
+/** Tests that a failed startup prints a one-line reason and returns the right exit code. */
 class CoordinatorMainIT {
 
     @TempDir
@@ -87,7 +87,7 @@ class CoordinatorMainIT {
         Path state = folder.resolve("state.json");
         Files.writeString(state, "{\"format\": \"lynsedb-cl");
         assertThat(run("--cluster-config", config.toString(), "--cluster-state", state.toString(), "--port=0", "--metadata-wait-secs=0.5")).isOne();
-        assertThat(lines()).startsWith("lynse serve: the cluster state " + state + " is damaged (line 1: not JSON").contains("http://127.0.0.1:1 ").hasLineCount(1);
+        assertThat(lines()).startsWith("lynse serve: the cluster state " + state + " is corrupt (line 1: not JSON").contains("http://127.0.0.1:1 ").hasLineCount(1);
         assertThat(Files.readString(state)).isEqualTo("{\"format\": \"lynsedb-cl");
     }
 
@@ -111,7 +111,7 @@ class CoordinatorMainIT {
         try (var cache = StateFile.open(state)) {
             cache.write(ClusterConfigFile.read(config).firstImage("cluster-7"));
             written.reset();
-            assertThat(run(recover)).as("its coordinator runs").isOne();
+            assertThat(run(recover)).as("the coordinator that owns the cache is running").isOne();
             assertThat(lines()).contains("is in use by another coordinator");
         }
         written.reset();
@@ -122,10 +122,10 @@ class CoordinatorMainIT {
         confirmed[recover.length] = "--confirm-cluster";
         confirmed[recover.length + 1] = "cluster-7";
         assertThat(run(confirmed)).isOne();
-        assertThat(lines()).contains("is not formed anew: http://127.0.0.1:1 was not heard").doesNotContain("\tat ");
+        assertThat(lines()).contains("cannot recover the metadata of cluster cluster-7: http://127.0.0.1:1 did not respond").doesNotContain("\tat ");
     }
 
-    /** It has a cluster to serve, from its cache, and nowhere to serve it. */
+    /** The cached metadata lets startup proceed until the port is bound. */
     @Test
     void onAPortInUse() throws IOException {
         try (var state = StateFile.open(folder.resolve("state.json"))) {

@@ -33,7 +33,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A coordinator as wired, whose one shard node is not there: it knows the cluster from its cache. */
+/** Tests a fully wired coordinator whose only shard node is down. The coordinator starts from its metadata cache. */
 class CoordinatorNodeIT {
 
     @TempDir
@@ -73,7 +73,7 @@ class CoordinatorNodeIT {
         assertThat(get("/healthz", "").at("/params/status").asString()).isEqualTo("healthy");
     }
 
-    /** The only shard is away, and the coordinator says so where it is asked; it does its own part all the same. */
+    /** The coordinator is ready although its only shard node is down. */
     @Test
     void readinessDependsOnNoPeer() {
         await().until(() -> send("/readyz", "").statusCode() == 200);
@@ -95,7 +95,7 @@ class CoordinatorNodeIT {
         assertThat(params.at("/shard_groups/0/leads").asBoolean()).isFalse();
         assertThat(params.at("/shard_groups/0/nodes/0/state").asString()).isIn("suspect", "unhealthy");
         assertThat(params.at("/degraded").asBoolean()).isTrue();
-        assertThat(params.at("/degraded_reasons/0").asString()).startsWith("shard group sg0 has no leading primary");
+        assertThat(params.at("/degraded_reasons/0").asString()).startsWith("shard group sg0 has no working primary");
     }
 
     @Test
@@ -124,7 +124,7 @@ class CoordinatorNodeIT {
             assertThat(metadata.at("/degraded").asBoolean()).isTrue();
             assertThat(metadata.at("/owner_states/0/error").asString()).contains("cannot be reached");
             assertThat(metadata.at("/degraded_reasons/0").asString()).contains("1 of 1");
-            assertThat(get("/cluster_info", "sesame").at("/params/degraded_reasons").toString()).contains("the cluster's metadata cannot change");
+            assertThat(get("/cluster_info", "sesame").at("/params/degraded_reasons").toString()).contains("the cluster metadata cannot be changed");
         });
     }
 
@@ -140,7 +140,7 @@ class CoordinatorNodeIT {
         await().untilAsserted(() -> {
             JsonNode metadata = get("/coordinator_status", "sesame").at("/params/metadata");
             assertThat(metadata.at("/degraded").asBoolean()).isTrue();
-            assertThat(metadata.at("/degraded_reasons").toString()).contains("no owner");
+            assertThat(metadata.at("/degraded_reasons").toString()).contains("no metadata owner responds");
         });
         assertThat(send("/metrics", "sesame").body()).contains("lynse_metadata_degraded 1.0");
     }
@@ -154,7 +154,7 @@ class CoordinatorNodeIT {
         assertThat(post("/cluster/change-owners", "{}").body()).contains("missing field");
     }
 
-    /** All at once: each waits for a coordinator that leads before it is told what it lacks. */
+    /** Runs the commands concurrently, because each one waits for a leader before it is validated. */
     @Test
     void anOperatorsRequestNeedsTheKeyAndNamesWhatItLacks() throws Exception {
         var verbs = List.of("switchover", "add-replica", "remove-replica", "mark-stale", "rebuild", "move", "force-promote");
@@ -192,7 +192,7 @@ class CoordinatorNodeIT {
         assertThat(post(path, "{\"group\": \"sg0\", \"adress\": \"http://a:1\"}").body()).as(verb).contains("unknown field `adress`");
     }
 
-    /** It may have changed something: whoever looks for who did what must find it. */
+    /** A failed command may have changed something, so it must appear in the audit log. */
     @Test
     void anOperatorsChangeThatFailedIsAuditedToo() {
         var logger = (Logger) LoggerFactory.getLogger(Operation.class);
@@ -211,10 +211,10 @@ class CoordinatorNodeIT {
 
     @Test
     void whatOnlyTheMetadataCanAnswerIsUnavailableAndNamesItsOwners() {
-        await().untilAsserted(() -> { // of a call that had no time to fail something else is told
+        await().untilAsserted(() -> { // retried, because a call that times out before it fails has a different message
             HttpResponse<String> answer = post("/required_collection", "{\"database_name\": \"db\", \"collection_name\": \"c\", \"dim\": 2}");
             assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(json(answer).at("/error").asString()).contains("owners of the cluster's metadata cannot decide (http://127.0.0.1:" + shardPort + " cannot be reached", "nobody listens there", "go on", "1 of 1")
+            assertThat(json(answer).at("/error").asString()).contains("the metadata owners have no quorum (http://127.0.0.1:" + shardPort + " cannot be reached", "no process is listening", "continue", "1 of 1")
                     .doesNotContain("io exception", "finishConnect", ": /127.0.0.1");
         });
     }

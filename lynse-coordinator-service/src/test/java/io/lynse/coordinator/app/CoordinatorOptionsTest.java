@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Flag before environment before cluster.json before default (wire contract 8.2). */
+/** Tests the precedence of settings: flag, environment, cluster.json, default. */
 class CoordinatorOptionsTest {
 
     private static final String GROUP = "\"shard_groups\": [{\"primary\": \"http://a:1\"}]";
@@ -101,7 +101,7 @@ class CoordinatorOptionsTest {
     @Test
     void twoOwnersAreRefusedWithTheReason() {
         assertThatThrownBy(() -> parse(PLAIN, Map.of(), "--metadata-owners=http://a:1,http://b:1"))
-                .hasMessageContaining("a majority of two is both");
+                .hasMessageContaining("a quorum would need both");
     }
 
     @Test

@@ -79,10 +79,7 @@ import org.springframework.context.annotation.Import;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Two coordinators with the HTTP API as wired, over one metadata in memory and one shard that is not there. Of the databases only creating
- * and listing is done; the lease is short.
- */
+/** Tests two coordinators with the real HTTP API, shared in-memory metadata and one shard node that is down. The fake {@code Databases} supports only creating and listing databases. */
 class CoordinatorsIT {
 
     private static final String API_KEY = "sesame";
@@ -92,7 +89,7 @@ class CoordinatorsIT {
 
     private final MemoryAuthority metadata = new MemoryAuthority(
             ClusterConfigFile.parse(Path.of("cluster.json"), "{\"bucket_count\": 8, \"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}").firstImage("cluster"));
-    private static final Duration LEASE = Duration.ofSeconds(15); // its holder counts four fifths: longer than this JVM may stand still
+    private static final Duration LEASE = Duration.ofSeconds(15); // the holder uses 80% of this, which must outlast any JVM pause
     private static volatile CountDownLatch listing = new CountDownLatch(0);
     private static volatile boolean entered;
 
@@ -200,7 +197,7 @@ class CoordinatorsIT {
         return bytes.toByteArray();
     }
 
-    /** Else it would answer the next request by an image that lacks it. */
+    /** Otherwise the standby would serve the next request from an image without the change. */
     @Test
     void whatALateStandbySentOnItShowsWhenItAnswers() {
         var late = new LateAuthority(metadata, Duration.ofMillis(300));
@@ -255,7 +252,7 @@ class CoordinatorsIT {
     /** Returns how long the rejected request took. */
     private Duration assertRejectedWithoutALeader() {
         metadata.silence(true);
-        // The leader gives up before the standby does: in between the one sends the request on, and the other does not do it.
+        // The leader considers its lease expired before the standby does. In between, the standby forwards requests that the leader rejects.
         await().atMost(Duration.ofSeconds(60)).until(() -> !leader.status().at("/leads").asBoolean());
         long before = System.nanoTime();
         HttpResponse<String> answer = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
@@ -271,15 +268,15 @@ class CoordinatorsIT {
         assertThat(standby.status().at("/leads").asBoolean()).isTrue();
         assertThat(metadata.image().lease().epoch().value()).isEqualTo(2);
         assertThat(metadata.image().coordinators().keySet()).extracting(LeaseImage.Holder::coordinator).containsExactly("c2");
-        assertThat(metadata.commands()).as("nobody waited for its end").hasAtLeastOneElementOfType(Command.ReleaseLease.class);
+        assertThat(metadata.commands()).as("the lease was released, not left to expire").hasAtLeastOneElementOfType(Command.ReleaseLease.class);
     }
 
-    /** A process with another's flags and a cache of its own. */
+    /** The duplicate has the same id but its own cache file. */
     @Test
     void aSecondProcessOfOneIdSaysSoAndLeavesTheLeadToTheFirst() {
         var logger = (Logger) LoggerFactory.getLogger(LeaseKeeper.class);
         var told = new ListAppender<ILoggingEvent>();
-        told.list = new CopyOnWriteArrayList<>(); // the lease's own thread adds to it
+        told.list = new CopyOnWriteArrayList<>(); // the lease thread appends concurrently
         told.start();
         logger.addAppender(told);
         try (var twin = new Coordinator("c2", metadata, folder.resolve("twin"))) {
@@ -295,7 +292,7 @@ class CoordinatorsIT {
         }
     }
 
-    /** Nobody heard its farewell, as after a kill; its own cache says that it is gone. */
+    /** The lease release is lost, as after a kill. The cache file identifies the previous process as this one's predecessor. */
     @Test
     void whoIsStartedAgainAfterAKillDoesNotTakeItsPredecessorForAnother() {
         standby.close();
@@ -308,7 +305,7 @@ class CoordinatorsIT {
         }
     }
 
-    /** A slow request is no reason to wait. */
+    /** A slow request must not delay the handover. */
     @Test
     void theLeaseIsHandedOverBeforeTheLastRequestHasEnded() throws InterruptedException {
         var gate = new CountDownLatch(1);
@@ -327,9 +324,9 @@ class CoordinatorsIT {
         }
     }
 
-    // ---- what they tell each other
+    // Messages between coordinators
 
-    /** The leader does not reach the shard; somebody claims that the other coordinator does. */
+    /** The leader cannot reach the shard node. The message claims that the other coordinator can. */
     @Test
     void onlyCoordinatorsAreHeard() throws InterruptedException {
         String reached = "{\"group\": \"sg0\", \"kind\": \"reached\", \"uri\": \"" + SHARD + "\"}";
@@ -352,7 +349,7 @@ class CoordinatorsIT {
         assertThat(answer.body()).contains("kind");
     }
 
-    // ---- a coordinator in this JVM
+    // In-process coordinator
 
     private static int freePort() {
         try (var free = new ServerSocket(0)) {

@@ -37,22 +37,22 @@ class CatalogDiffTest {
     static final CollectionName DOCS = new CollectionName("db", "docs");
     static final CollectionName MORE = new CollectionName("db", "more");
 
-    // Declared: database db with docs (id 1, FLAT-IP, described) and more (id 2, no index). Ids 3 to 9 were given away and dropped.
+    // The metadata has database db with docs (id 1, FLAT-IP, a description) and more (id 2, no index). Ids 3 to 9 belonged to dropped collections.
     static final ClusterImage IMAGE = declared();
 
     static final List<Arguments> TABLE = List.of(
-            arguments("all is there", holds(List.of("db"), docs("FLAT-IP", "texts"), more()), List.of()),
+            arguments("catalog already matches", holds(List.of("db"), docs("FLAT-IP", "texts"), more()), List.of()),
             arguments("a fresh node", holds(List.of()), List.of(new CatalogRepair.CreateDatabase("db"), create(DOCS), create(MORE))),
-            arguments("it was away when one was created", holds(List.of("db"), more()), List.of(create(DOCS))),
-            arguments("it was away when one was dropped", holds(List.of("db"), docs("FLAT-IP", "texts"), more(), info(7, "old", null, null)),
+            arguments("missed a collection create", holds(List.of("db"), more()), List.of(create(DOCS))),
+            arguments("missed a collection drop", holds(List.of("db"), docs("FLAT-IP", "texts"), more(), info(7, "old", null, null)),
                     List.of(new CatalogRepair.Drop(new CollectionId(7)))),
-            arguments("a name that came back is another collection", holds(List.of("db"), info(9, "docs", "FLAT-IP", "texts"), more()),
+            arguments("name reused by a new collection", holds(List.of("db"), info(9, "docs", "FLAT-IP", "texts"), more()),
                     List.of(new CatalogRepair.Drop(new CollectionId(9)), create(DOCS))),
-            arguments("it was away when a database was dropped", holds(List.of("db", "gone"), docs("FLAT-IP", "texts"), more()), List.of(new CatalogRepair.DropDatabase("gone", 10))),
-            arguments("it was away when an index was set", holds(List.of("db"), docs("HNSW-L2", "texts"), more()), List.of(new CatalogRepair.SetIndex(image(DOCS)))),
-            arguments("it was away when an index was removed", holds(List.of("db"), docs("FLAT-IP", "texts"), info(2, "more", "HNSW-L2", null)),
+            arguments("missed a database drop", holds(List.of("db", "gone"), docs("FLAT-IP", "texts"), more()), List.of(new CatalogRepair.DropDatabase("gone", 10))),
+            arguments("missed an index change", holds(List.of("db"), docs("HNSW-L2", "texts"), more()), List.of(new CatalogRepair.SetIndex(image(DOCS)))),
+            arguments("missed an index removal", holds(List.of("db"), docs("FLAT-IP", "texts"), info(2, "more", "HNSW-L2", null)),
                     List.of(new CatalogRepair.SetIndex(image(MORE)))),
-            arguments("it was away when one was described", holds(List.of("db"), docs("FLAT-IP", "old texts"), more()),
+            arguments("missed a description change", holds(List.of("db"), docs("FLAT-IP", "old texts"), more()),
                     List.of(new CatalogRepair.SetDescription(image(DOCS), "texts"))));
 
     @ParameterizedTest(name = "{0}")
@@ -74,11 +74,11 @@ class CatalogDiffTest {
         assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, other))).isEqualTo(new Comparison.Differs(List.of(repair)));
         var none = Map.of(new CollectionId(1), IndexParameters.NONE);
         assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, none))).isEqualTo(new Comparison.Differs(List.of(repair)));
-        // A node that does not tell them would be repaired for ever.
+        // If missing parameters counted as a difference, a node that does not report them would be repaired forever.
         assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, Map.of()))).isEqualTo(new Comparison.Differs(List.of()));
     }
 
-    /** A restored state file: to take what it does not know for dropped would delete acknowledged rows. */
+    /** After a metadata restore, treating unknown collections as dropped would delete acknowledged rows. */
     @Test
     void changesNothingWhereTheMetadataIsOlder() {
         Holdings there = holds(List.of("db", "later"), info(12, "newest", null, null), docs("FLAT-IP", "texts"), info(7, "old", null, null), info(10, "newer", null, null));

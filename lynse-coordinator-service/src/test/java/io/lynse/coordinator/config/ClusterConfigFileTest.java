@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Every key and alias of wire contract 8.1, and what is said when one is wrong. */
+/** Tests every key and alias of cluster.json, and the error message for each invalid value. */
 class ClusterConfigFileTest {
 
     private static final Path FILE = Path.of("cluster.json");
@@ -33,7 +33,7 @@ class ClusterConfigFileTest {
 
     private final List<String> warnings = new ArrayList<>();
 
-    /** The cluster guide's own example. */
+    /** Uses the example from the cluster guide. */
     @Test
     void readsTheGuidesExample() {
         ClusterConfig config = parse("""
@@ -131,13 +131,13 @@ class ClusterConfigFileTest {
             arguments("{\"shard_groups\": [\"http://a:1\"]}", "shard_groups[0]: expected an object {...}, got \"http://a:1\""),
             arguments("{\"shard_groups\": [{\"name\": \"a\"}]}", "shard_groups[0].primary: is missing (expected http://HOST:PORT or https://HOST:PORT)"),
             arguments("{\"shard_groups\": [{\"primary\": 7}]}", "shard_groups[0].primary: expected http://HOST:PORT or https://HOST:PORT, got 7"),
-            arguments("{\"shard_groups\": [{\"primary\": \"a:1\"}]}", "shard_groups[0].primary: 'a:1' is no address of a node (expected http://HOST:PORT or https://HOST:PORT)"),
+            arguments("{\"shard_groups\": [{\"primary\": \"a:1\"}]}", "shard_groups[0].primary: 'a:1' is not a valid node address (expected http://HOST:PORT or https://HOST:PORT)"),
             arguments("{\"shard_groups\": [{\"primary\": \"http://a\"}]}", "the port is missing or out of range"),
             arguments("{\"shard_groups\": [{\"primary\": \"http://a:99999\"}]}", "the port is missing or out of range"),
             arguments("{\"shard_groups\": [{\"primary\": \"https://a\"}]}", "the port is missing"),
             arguments("{\"shard_groups\": [{\"primary\": \"https://a:1\", \"replicas\": [\"http://b:1\"]}]}", "some nodes have http:// and some https://"),
-            arguments("{\"shard_groups\": [{\"primary\": \"http://a:1/x\"}]}", "a path has no meaning here"),
-            arguments("{\"shard_groups\": [{\"primary\": \"http://a b:1\"}]}", "shard_groups[0].primary: 'http://a b:1' is no address"),
+            arguments("{\"shard_groups\": [{\"primary\": \"http://a:1/x\"}]}", "a path is not allowed"),
+            arguments("{\"shard_groups\": [{\"primary\": \"http://a b:1\"}]}", "shard_groups[0].primary: 'http://a b:1' is not a valid node address"),
             arguments("{\"shard_groups\": [{\"primary\": \"http://a:1\", \"replicas\": [{\"state\": \"active\"}]}]}", "shard_groups[0].replicas[0].uri: is missing"),
             arguments("{\"shard_groups\": [{\"primary\": \"http://a:1\", \"replicas\": [{\"uri\": \"http://b:1\", \"state\": \"fine\"}]}]}",
                     "shard_groups[0].replicas[0].state: expected active or stale, got 'fine'"),
@@ -161,18 +161,18 @@ class ClusterConfigFileTest {
             arguments("\"bucket_count\": \"16\"", "bucket_count: expected a whole number, got \"16\""),
             arguments("\"write_mirror_replicas\": \"yes\"", "write_mirror_replicas: expected true or false, got \"yes\""),
             arguments("\"min_active_members\": 0", "min_active_members must be at least 1: 0"),
-            arguments("\"min_active_members\": 2", "min_active_members is 2, but shard group sg0 has 1 member: it could never take a write"),
+            arguments("\"min_active_members\": 2", "min_active_members is 2, but shard group sg0 has 1 member: it could never accept a write"),
             arguments("\"min_active_members\": 2, \"write_mirror_replicas\": false",
-                    "min_active_members is 2, but with write_mirror_replicas false no replica is ever active: leave one of them out"),
-            arguments("\"shard_api_key\": 7", "shard_api_key: expected a text, got 7"),
+                    "min_active_members is 2, but with write_mirror_replicas false no replica is ever active: remove one of the two settings"),
+            arguments("\"shard_api_key\": 7", "shard_api_key: expected a string, got 7"),
             arguments("\"coordinator_lease_secs\": 0", "coordinator_lease_secs: expected a number of seconds above 0, got 0.0"),
             arguments("\"json_limit_mb\": 0", "json_limit_mb: expected at least 1, got 0"),
             arguments("\"collections\": {\"db/c\": {}}", "collections: collections cannot be declared here: create them through the API"),
             arguments("\"databases\": [\"../x\"]", "databases[0]: Invalid argument: database name"),
-            arguments("\"metadata_owners\": [\"http://a:1\", \"http://b:1\"]", "two metadata owners are no use: a majority of two is both"),
-            arguments("\"metadata_owners\": [\"http://a:1\", \"http://b:1\", \"http://c:1\", \"http://d:1\"]", "4 metadata owners are no use: they bear the loss of 1, as 3 do"),
-            arguments("\"metadata_owners\": [\"http://a:1\", \"http://b:1\", \"http://a:1/\"]", "a metadata owner is named twice"),
-            arguments("\"metadata_owners\": [\"a\"]", "metadata_owners[0]: 'a' is no address of a node"));
+            arguments("\"metadata_owners\": [\"http://a:1\", \"http://b:1\"]", "two metadata owners are not supported: a quorum would need both"),
+            arguments("\"metadata_owners\": [\"http://a:1\", \"http://b:1\", \"http://c:1\", \"http://d:1\"]", "4 metadata owners are not supported: an even number needs a larger quorum than 3 but tolerates the same number of failures (1)"),
+            arguments("\"metadata_owners\": [\"http://a:1\", \"http://b:1\", \"http://a:1/\"]", "a metadata owner is listed twice"),
+            arguments("\"metadata_owners\": [\"a\"]", "metadata_owners[0]: 'a' is not a valid node address"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("WRONG_KEYS")

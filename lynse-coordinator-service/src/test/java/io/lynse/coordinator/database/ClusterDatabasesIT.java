@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The whole coordinator over two fake shards: what a client sees when all goes well, and when it asks for what cannot be. */
+/** Tests the coordinator with two healthy fake shard nodes, using valid and invalid requests. */
 class ClusterDatabasesIT extends DocsOverTwoGroups {
 
     @Test
@@ -92,7 +92,7 @@ class ClusterDatabasesIT extends DocsOverTwoGroups {
         assertThat(cluster.backend.reads().hasRow(DOCS, Ids.of(500), Reading.usual(), soon())).isFalse();
     }
 
-    /** Here a condition is the name of a field that a row must have. */
+    /** In the fake shard, a condition is the name of a field that a row must have. */
     @Test
     void whatAConditionSelectsComesFromAllGroupsInTheOrderOfItsInsert() {
         long[] ids = LongStream.range(0, 40).map(i -> 39 - i).toArray();
@@ -214,7 +214,7 @@ class ClusterDatabasesIT extends DocsOverTwoGroups {
         cluster.a.setLargestStamp(ahead);
         cluster.b.setLargestStamp(ahead);
         await().until(() -> {
-            // A fresh row each time, until the clock has heard of the stamp.
+            // Write a new row each time, until the coordinator's clock has advanced past the stamp.
             cluster.backend.writes().write(DOCS, new RowBatch(WriteKind.UPSERT, Vectors.of(new float[] {1, 1}), Ids.of(System.nanoTime()), FieldBlock.NONE), null, RequestMemory.unbounded(), soon());
             Rows last = cluster.backend.reads().read(DOCS, new RowSelection.Tail(1), false, false, RequestMemory.unbounded(), Reading.usual(), soon());
             return last.stamps()[0].clock() > ahead;

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** An index over all groups: wanted at once, built in the background. */
+/** Tests indexes across shard groups: the mode is recorded immediately, and the index is built in the background. */
 class ClusterIndexesIT extends DocsOverTwoGroups {
 
     @Test
@@ -49,13 +49,13 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
         asked.get(1, TimeUnit.MINUTES);
     }
 
-    /** Distances of one group beside inner products of the other would be in no order at all. */
+    /** Distances from one group cannot be merged with inner products from another. */
     @Test
     void aGroupThatHasNotHeardOfAnotherMetricScoresByItAllTheSame() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.feel(Mood.HAS_NO_ROOM);
         assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE, FakeCluster.expiringDeadline()))
-                .hasMessageContaining("no room").hasMessageContaining("the change is recorded");
+                .hasMessageContaining("no room").hasMessageContaining("the change is committed to the metadata");
 
         var nearest = new Query(new float[] {1, 0}, new Query.Options(5, false, 0));
         Hits hits = cluster.backend.search().search(DOCS, nearest, RequestMemory.unbounded(), Reading.usual(), soon()).hits();
@@ -68,7 +68,7 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building, 20 rows are scanned until it is done");
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, Deadline.after(Duration.ofMillis(1500))))
-                .hasMessageContaining("the build goes on").hasMessageContaining("building, 20 rows")
+                .hasMessageContaining("the build continues").hasMessageContaining("building, 20 rows")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.OutcomeUnknown.class));
         assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A coordinator over two fake shards, with one open collection. */
+/** Base class for tests that need a coordinator, two fake shard nodes and one collection. */
 abstract class DocsOverTwoGroups {
 
     static final CollectionName DOCS = new CollectionName("db", "docs");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One coordinator drops a name, and perhaps creates it again; requests come to another one, which hears nothing of it by itself. */
+/** One coordinator drops or recreates a collection. Requests then go to a second coordinator, whose image is stale. */
 class DroppedNamesIT extends DocsOverTwoGroups {
 
     private static final Duration NEVER = Duration.ofDays(1);
@@ -109,7 +109,7 @@ class DroppedNamesIT extends DocsOverTwoGroups {
         }
     }
 
-    /** One group has dropped it, the other has not heard of that yet. */
+    /** One group has applied the drop, and the other has not. */
     @Test
     void whatTheOldCollectionStillTookIsWrittenToTheNewOneWithTheRest() {
         cluster.authority.propose(new Command.DropCollection(DOCS), soon());

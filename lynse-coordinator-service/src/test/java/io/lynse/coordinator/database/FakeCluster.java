@@ -46,19 +46,19 @@ import java.util.Objects;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 
-/** A coordinator over two groups of one {@link FakeShard} each, without files, ports or Spring. */
+/** A coordinator with two shard groups of one {@link FakeShard} each. Uses no files, ports or Spring. */
 final class FakeCluster implements AutoCloseable {
 
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(6); // longer than this JVM may stand still
+    private static final Duration PATIENCE = Duration.ofSeconds(6); // longer than any expected JVM pause
 
-    // In-process servers have one name space per JVM: two clusters must not meet in it.
+    // In-process server names are global to the JVM, so each cluster needs its own.
     private static int clusters;
 
     static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // of every test over it: ten seconds are few where this JVM may stand still for five
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // the default of 10 s is too short if the JVM can pause for 5 s
     }
 
     final FakeShard a;
@@ -90,12 +90,17 @@ final class FakeCluster implements AutoCloseable {
         backend = backend(authority, groups);
     }
 
-    /** Returns a deadline that a test waits out. It is long enough for a slow machine to do the work before it. */
+    /** Returns a deadline that the test expects to expire. It leaves a slow machine enough time for the preceding work. */
     static Deadline expiringDeadline() {
         return Deadline.after(Duration.ofSeconds(5));
     }
 
-    /** As another coordinator serves it. @param known what it knows of the metadata @param own how it calls groups */
+    /**
+     * Builds the service of a coordinator.
+     *
+     * @param known that coordinator's view of the metadata
+     * @param own that coordinator's calls to shard groups
+     */
     Backend backend(MetadataAuthority known, GroupCalls own) {
         var catalog = new Catalog(known);
         return ClusterBackend.create(
@@ -111,7 +116,7 @@ final class FakeCluster implements AutoCloseable {
         return new GroupCalls(known, shards, alarms, new Patience(Duration.ofMillis(600), PATIENCE, PATIENCE, PATIENCE));
     }
 
-    /** Its nodes are probed, whoever leads. */
+    /** Starts probing the nodes, whether or not this coordinator is the leader. */
     FakeCluster watched() {
         heartbeat.start();
         return this;

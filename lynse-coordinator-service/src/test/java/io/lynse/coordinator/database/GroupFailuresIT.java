@@ -36,7 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a client sees when one shard group refuses, breaks off, is away, or has lost something, and how that group is brought in line. */
+/** Tests what a client sees when one shard group rejects a request, drops a connection, is down or has lost a collection, and how the group is reconciled. */
 class GroupFailuresIT extends DocsOverTwoGroups {
 
     @Test
@@ -70,7 +70,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
     }
 
-    /** Nobody else has the row, and the client waits 20 seconds. */
+    /** Only that node has the row, so the read must be retried there before its 20 s deadline. */
     @Test
     void anAnswerThatIsLostIsAskedForAgain() {
         add(Ids.of(5), vectors(1));
@@ -107,7 +107,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
             writer = Thread.ofVirtual().start(() -> cluster.backend.writes().write(
                     DOCS, new RowBatch(WriteKind.ADD, vectors, Ids.range(0, rows), FieldBlock.NONE), null, memory, soon()));
             await().until(() -> cluster.b.writeIds().size() == 1);
-        } // its client has gone; the part that waits for its group goes on
+        } // the request's memory is closed while one part is still being retried
         cluster.a.feel(Mood.NORMAL);
         await().until(() -> !writer.isAlive());
         assertThat(offHeap.taken() + heap.taken()).isZero();
@@ -132,7 +132,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         assertThatThrownBy(() -> add(Ids.range(20, 20), vectors(20))).extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Overloaded.class);
     }
 
-    /** The group remembers nothing of a part whose collection it did not have. */
+    /** A group does not cache the result of a part whose collection it lacked. */
     @Test
     void aPartRefusedForACollectionThatComesLaterIsSentAgainAsItIs() {
         cluster.a.forgetCollections();
@@ -153,7 +153,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         assertThat(cluster.a.writeIds()).as("applied once").hasSize(1);
     }
 
-    /** An add of a row that exists: the first attempt's answer got lost, and the second one's is the same. */
+    /** Adds an existing id. The first response is lost, and the retry returns the same rejection. */
     @Test
     void aRefusalOfARepeatIsTheFirstOnesOwn() {
         var group = cluster.a;
@@ -165,7 +165,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         Thread.ofVirtual().start(() -> {
             try {
                 add(Ids.of(there), vectors(1));
-                refused.complete("it was taken");
+                refused.complete("the write was accepted");
             } catch (LynseException failed) {
                 refused.complete(failed.error().message());
             }
@@ -198,7 +198,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
                 .hasMessageContaining("shard group sg1")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Unavailable.class);
         await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse(null) == NodeState.UNHEALTHY);
-        await().untilAsserted(() -> assertThat(cluster.health.group(SG1)).hasValueSatisfying(status -> assertThat(status.reason()).contains("waits for").contains("unhealthy")));
+        await().untilAsserted(() -> assertThat(cluster.health.group(SG1)).hasValueSatisfying(status -> assertThat(status.reason()).contains("waiting for").contains("unhealthy")));
         cluster.b.start();
         cluster.awaitLeading(SG1);
         assertThat(cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().size()).isEqualTo(5);
@@ -207,12 +207,12 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     @Test
     void aWipedPrimaryIsNotPromotedAndSaysWhomTheGroupWaitsFor() {
         Epoch before = cluster.epoch(SG1);
-        cluster.b.wipe("somebody-else");
+        cluster.b.wipe("replacement-node");
         await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse(null) == NodeState.OTHER_NODE);
         await().until(() -> cluster.health.group(SG1).filter(status -> !status.leads()).isPresent());
         assertThat(cluster.epoch(SG1)).isEqualTo(before);
         assertThat(cluster.health.group(SG1)).hasValueSatisfying(status ->
-                assertThat(status.reason()).contains("waits for node node-b").contains("somebody-else").contains("wiped or swapped"));
+                assertThat(status.reason()).contains("waiting for node node-b").contains("replacement-node").contains("wiped or swapped"));
         assertThatThrownBy(() -> add(Ids.range(0, 20), vectors(20))).isInstanceOf(LynseException.class).hasMessageContaining("shard group sg1");
     }
 
@@ -221,7 +221,7 @@ class GroupFailuresIT extends DocsOverTwoGroups {
         var later = new CollectionName("db", "later");
         cluster.a.stop();
         assertThatThrownBy(() -> cluster.backend.catalog().openCollection(later, UNFIXED, false, FakeCluster.expiringDeadline()))
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).as("it is there, and no refusal").isInstanceOf(LynseError.OutcomeUnknown.class))
+                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).as("the collection exists, so the error must not be a rejection").isInstanceOf(LynseError.OutcomeUnknown.class))
                 .hasMessageContaining("shard group sg0");
         assertThat(cluster.backend.catalog().collectionExists(later)).isTrue();
         cluster.backend.catalog().dropCollection(DOCS, FakeCluster.expiringDeadline());

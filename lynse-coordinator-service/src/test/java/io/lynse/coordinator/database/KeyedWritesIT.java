@@ -36,7 +36,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Writes with a client's key through a coordinator, over two groups. */
+/** Tests writes with an idempotency key through a coordinator with two shard groups. */
 class KeyedWritesIT extends DocsOverTwoGroups {
 
     private static final Ids TWENTY = Ids.range(0, 20);
@@ -68,7 +68,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         assertThat(rows()).isEqualTo(100);
     }
 
-    /** Whichever groups the two requests go to, and whichever the key's own is. */
+    /** Holds regardless of which groups receive the two requests and which group stores the key. */
     @Test
     void anotherRequestUnderTheKeyIsRefusedBeforeARowOfItIsWritten() {
         long inSg0 = idIn(FakeCluster.SG0);
@@ -138,7 +138,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         assertThat(rows()).isEqualTo(47);
     }
 
-    /** Which rows need second ids shows group by group: the one that was away refuses its part only in the repeat. */
+    /** Id collisions are found per group. The group that was unavailable rejects its part only on the retry. */
     @Test
     void aRepeatFindsCollisionsThatTheFirstCouldNotSee() {
         generate(1, null);
@@ -159,7 +159,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         assertThat(entries()).isEqualTo(entries);
     }
 
-    /** A group remembers nothing of a part whose collection it lacked: it may come again as it is. */
+    /** A group does not cache the result of a part whose collection it lacked, so the part can be resent unchanged. */
     @Test
     void aPartThatCameBeforeItsCollectionIsWrittenOnce() {
         cluster.a.forgetCollections();
@@ -189,7 +189,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         assertThat(write(Ids.of(5), key("k"))).isEqualTo(Ids.of(5));
     }
 
-    /** Only the group of the row would refuse it, when the others had theirs in. */
+    /** Otherwise only that row's group would reject it, after the other groups had written their rows. */
     @Test
     void aRowThatNoGroupCouldHoldIsRefusedBeforeAnyIsWritten() {
         int entries = entries();
@@ -199,7 +199,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         cluster.backend.catalog().openCollection(halves, new CollectionSpec(2, ElementType.FLOAT16, null), false, soon());
         var tooLarge = new RowBatch(WriteKind.ADD, Vectors.of(new float[][] {{1, 1}, {1, 70_000}}), Ids.range(0, 2), FieldBlock.NONE);
         assertThatThrownBy(() -> cluster.backend.writes().write(halves, tooLarge, key("k"), RequestMemory.unbounded(), soon()))
-                .hasMessage("the value 70000.0 of row 1 is beyond float16");
+                .hasMessage("the value 70000.0 of row 1 is out of range for float16");
         assertThat(entries()).isEqualTo(entries);
         assertThat(write(Ids.of(1), key("k"))).isEqualTo(Ids.of(1));
         cluster.backend.writes().write(halves, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
@@ -250,7 +250,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
         return new IdempotencyKey(text);
     }
 
-    /** A key whose claims are kept by this group. */
+    /** Returns a key whose claim is stored by the given group. */
     private IdempotencyKey keyOf(ShardGroupId group) {
         return IntStream.range(0, 100).mapToObj(i -> key("key " + i)).filter(key -> groupOf(RowId.of(key.text())).equals(group)).findFirst().orElseThrow();
     }

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a coordinator does for its groups while it leads, while another one does, and when it has not noticed. */
+/** Tests how a coordinator manages shard groups as the leader, as a standby, and as a deposed leader that has not noticed. */
 class LeadershipIT {
 
     private static final LeaseImage.Holder OTHER = new LeaseImage.Holder("other", "x");
@@ -50,7 +50,7 @@ class LeadershipIT {
         assertThat(cluster.authority.commands()).isNotEmpty().allMatch(Command.Led.class::isInstance);
     }
 
-    /** It was stopped for a minute between the look at its lease and what it decided by it. */
+    /** Simulates a long pause between checking the lease and acting on it. */
     @Test
     void anEarlierLeaderThatWakesUpChangesNothing() {
         LeaseEpoch earlier = lead(LeaseEpoch.NONE);
@@ -68,7 +68,7 @@ class LeadershipIT {
         assertThat(cluster.authority.image()).isEqualTo(before);
     }
 
-    /** Its metadata knows nothing of the other one yet, and neither does its clock. The group does. */
+    /** The deposed leader's metadata and clock both say that it is still the leader. The shard group has seen the new lease epoch. */
     @Test
     void anEarlierLeaderBringsNoGroupInLineThatItsSuccessorHasSeen() {
         cluster.started();
@@ -97,7 +97,7 @@ class LeadershipIT {
         await().until(() -> cluster.peers.told().contains(new HeardPeers.Told("leader", new Peers.Message.Doubted(FakeCluster.SG1))));
     }
 
-    /** Another coordinator takes the lease. */
+    /** Makes another coordinator acquire the lease. */
     private LeaseEpoch lead(LeaseEpoch seen) {
         cluster.authority.propose(new Command.AcquireLease(OTHER, seen, 0), Deadline.after(Duration.ofSeconds(1)));
         return cluster.authority.image().lease().epoch();

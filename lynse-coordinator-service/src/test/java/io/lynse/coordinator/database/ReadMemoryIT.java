@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What reads hold of the coordinator's memory when a group answers badly: with a large answer from each of two groups. */
+/** Tests the memory accounting of large reads from two groups when one group's response is slow, invalid or interrupted. */
 class ReadMemoryIT {
 
     private static final CollectionName DOCS = new CollectionName("db", "docs");
@@ -69,11 +69,11 @@ class ReadMemoryIT {
         Thread reader = Thread.ofVirtual().start(() -> {
             try (RequestMemory memory = memory()) {
                 read(memory);
-            } catch (LynseException _) { // it gives up
+            } catch (LynseException _) { // expected: the read is interrupted
             }
         });
         asked.await();
-        await().until(() -> heap.taken() > 0); // the rows of the other group are counted: its whole answer is there
+        await().until(() -> heap.taken() > 0); // the other group's response is complete and has been counted
         reader.interrupt();
         reader.join();
         assertThat(offHeap.taken()).isPositive();
@@ -102,7 +102,7 @@ class ReadMemoryIT {
                 return;
             }
             reply.onNext(Chunk.newBuilder().setData(answer.substring(0, answer.size() - 1)).build());
-            await().until(() -> offHeap.taken() >= (long) ROWS * DIMENSION * Float.BYTES); // both groups' vectors are there
+            await().until(() -> offHeap.taken() >= (long) ROWS * DIMENSION * Float.BYTES); // the vectors of both groups have arrived
             reply.onError(Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException());
         });
         assertThat(heldAfterARead()).isEqualTo(whole);
@@ -116,7 +116,7 @@ class ReadMemoryIT {
         }
     }
 
-    /** Behind a message: the field counts instead of its own. */
+    /** When appended to an encoded reply, these bytes override its dimension field. */
     private static ByteString otherDimension() {
         return RowsReply.newBuilder().setDimension(DIMENSION + 1).build().toByteString();
     }

@@ -13,7 +13,7 @@ import io.lynse.model.Reading;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What is done step by step is not said to be undone when a later step fails. */
+/** Tests that a multi-step operation that fails partway is not reported as having had no effect. */
 class ReplacedNamesIT extends DocsOverTwoGroups {
 
     @Test
@@ -25,17 +25,17 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
         assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
     }
 
-    /** "Nothing was done" invites to a repeat, which drops what others have written by then. */
+    /** A plain rejection would invite a retry, which drops rows that others have written in the meantime. */
     @Test
     void whatIsMadeAnewInPartIsSaidToBe() {
         cluster.a.feel(Mood.REFUSES_BEFORE);
 
         refusal(() -> cluster.backend.catalog().openCollection(DOCS, UNFIXED, true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
-                .extracting(LynseError::message).asString().contains("a repeat drops what is there by then").contains("shard group sg0");
+                .extracting(LynseError::message).asString().contains("a retry will first drop whatever exists by then").contains("shard group sg0");
         refusal(() -> cluster.backend.catalog().createDatabase("db", true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class);
     }
 
-    /** The next id is the other collection's: its rows would show under the new name, and go with it. */
+    /** The next id already belongs to another collection. Its rows would appear under the new name and be dropped with it. */
     @Test
     void nothingIsCreatedWhileAGroupHoldsWhatTheMetadataDoesNotKnow() {
         var other = new CollectionName("db", "other");
@@ -43,12 +43,12 @@ class ReplacedNamesIT extends DocsOverTwoGroups {
         await().atMost(Duration.ofMinutes(1)).until(() -> cluster.health.olderMetadata(cluster.authority.image()).isPresent());
 
         refusal(() -> cluster.backend.catalog().openCollection(other, UNFIXED, false, soon())).isInstanceOf(LynseError.Conflict.class)
-                .extracting(LynseError::message).asString().contains("put back to an older state", "metadata recover");
+                .extracting(LynseError::message).asString().contains("restored to an older state", "metadata recover");
         assertThat(cluster.backend.catalog().collectionExists(other)).isFalse();
         assertThat(cluster.backend.catalog().openCollection(DOCS, UNFIXED, false, soon()).name()).isEqualTo(DOCS);
     }
 
-    /** Marked rows of the other group are gone for good: nobody can restore them. */
+    /** The other group has already removed its tombstoned rows permanently. */
     @Test
     void aCompactionOfSomeGroupsIsNotSaidToBeUndone() {
         add(Ids.range(0, 20), vectors(20));

@@ -12,7 +12,7 @@ import io.lynse.model.Reading;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A write needs a decision of the cluster's metadata first, and does not get it. */
+/** Tests writes that first need a metadata change, when that change fails or its outcome is unknown. */
 class UndecidedWritesIT extends DocsOverTwoGroups {
 
     @Test
@@ -47,7 +47,7 @@ class UndecidedWritesIT extends DocsOverTwoGroups {
                 .isInstanceOf(LynseError.Unavailable.class);
     }
 
-    /** It was asked for without end once. */
+    /** Guards against an endless loop of id reservations. */
     @Test
     void thereIsNoIdBehindTheLastOne() {
         add(Ids.of(Long.MAX_VALUE), vectors(1));
@@ -55,11 +55,11 @@ class UndecidedWritesIT extends DocsOverTwoGroups {
         refusal(() -> add(null, vectors(1))).isInstanceOf(LynseError.Conflict.class).extracting(LynseError::message).asString().contains("no integer ids left");
     }
 
-    /** Whoever is told that nothing was written asks again, and has most rows twice. */
+    /** If the error said that nothing was written, the client would retry and duplicate most rows. */
     @Test
     void rowsThatGetNoSecondIdAreTheOnlyOnesRefused() {
         add(null, vectors(40));
-        long next = 1 + add(null, vectors(1)).intAt(0); // of a block that the coordinator has already
+        long next = 1 + add(null, vectors(1)).intAt(0); // from a block that the coordinator has already reserved
         add(Ids.of(next + 7), vectors(1));
         cluster.authority.silence(true);
 
@@ -68,7 +68,7 @@ class UndecidedWritesIT extends DocsOverTwoGroups {
             assertThat(partial.refused()).isNotEmpty();
             assertThat(partial.unknown()).isEmpty();
             assertThat(partial.written().size() + partial.refused().size()).isEqualTo(20);
-            assertThat(partial.reason()).contains("silenced by the test");
+            assertThat(partial.reason()).contains("simulated metadata outage");
             assertThat(rows()).isEqualTo(partial.written().size() + 42L);
         });
     }

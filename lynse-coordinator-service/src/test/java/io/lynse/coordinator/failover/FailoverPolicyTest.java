@@ -45,66 +45,66 @@ class FailoverPolicyTest {
 
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the primary leads", IDLE, Map.of(A, leading(7, 41), B, following(7, 0)), new Keep(A)),
-            arguments("a restarted primary is promoted anew", IDLE, Map.of(A, restarted(7, 41)), new Promote(SG0, A, new Epoch(7), new Epoch(7), false, PromotionCause.RESTARTED, Lsn.NONE)),
-            arguments("above whatever it has seen", IDLE, Map.of(A, restarted(9, 41)), new Promote(SG0, A, new Epoch(7), new Epoch(9), false, PromotionCause.RESTARTED, Lsn.NONE)),
-            arguments("a new epoch is no cure for another trouble", IDLE, Map.of(A, new MemberReport(false, new Epoch(7), new Epoch(6), new Lsn(41), false, CopyState.WHOLE, "its disk is full")),
+            arguments("a working primary is kept", IDLE, Map.of(A, leading(7, 41), B, following(7, 0)), new Keep(A)),
+            arguments("a restarted primary gets a new epoch", IDLE, Map.of(A, restarted(7, 41)), new Promote(SG0, A, new Epoch(7), new Epoch(7), false, PromotionCause.RESTARTED, Lsn.NONE)),
+            arguments("the new epoch is above any that the candidate has seen", IDLE, Map.of(A, restarted(9, 41)), new Promote(SG0, A, new Epoch(7), new Epoch(9), false, PromotionCause.RESTARTED, Lsn.NONE)),
+            arguments("no promotion if a new epoch would not fix the problem", IDLE, Map.of(A, new MemberReport(false, new Epoch(7), new Epoch(6), new Lsn(41), false, CopyState.WHOLE, "its disk is full")),
                     unavailable(ProblemCode.PRIMARY_NOT_LEADING, "its disk is full")),
             arguments("only stale replicas are left", IDLE, Map.of(B, following(7, 99), C, following(7, 99)),
                     unavailable(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote")),
-            arguments("nobody is left", REPLICATED, Map.of(), unavailable(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote")),
-            arguments("a silent primary is not replaced on one coordinator's word", REPLICATED, Map.of(B, following(7, 41)),
+            arguments("no member responds", REPLICATED, Map.of(), unavailable(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote")),
+            arguments("an unreachable primary is not replaced without confirmation", REPLICATED, Map.of(B, following(7, 41)),
                     new Disputed(SG0, new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, "http://a:1"))),
-            arguments("a silent primary that the candidate misses too is replaced", REPLICATED, Map.of(B, missing(7, 41), C, missing(7, 40)),
+            arguments("an unreachable primary is replaced if the candidate confirms the failure", REPLICATED, Map.of(B, missing(7, 41), C, missing(7, 40)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
-            arguments("it is the candidate that must miss it", REPLICATED, Map.of(B, following(7, 41), C, missing(7, 40)),
+            arguments("confirmation from another replica is not enough", REPLICATED, Map.of(B, following(7, 41), C, missing(7, 40)),
                     new Disputed(SG0, new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, "http://a:1"))),
-            arguments("a longer active log wins over a restarted primary's, which stays active", REPLICATED, Map.of(A, restarted(7, 40), B, following(7, 41)),
+            arguments("a longer log wins over a restarted primary, which stays in sync", REPLICATED, Map.of(A, restarted(7, 40), B, following(7, 41)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), true, PromotionCause.RESTARTED, Lsn.NONE)),
-            arguments("over that of one that has not begun to lead, too", REPLICATED, Map.of(A, called(7, 40), B, following(7, 41)),
+            arguments("a longer log wins over a primary that has not started serving", REPLICATED, Map.of(A, called(7, 40), B, following(7, 41)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), true, PromotionCause.NOT_LEADING, Lsn.NONE)),
             arguments("on a tie the old primary stays", REPLICATED, Map.of(A, restarted(7, 41), B, following(7, 41), C, following(7, 41)),
                     new Promote(SG0, A, new Epoch(7), new Epoch(7), false, PromotionCause.RESTARTED, Lsn.NONE)),
-            arguments("a damaged primary is followed by a whole member, however short its log, and does not stay active", REPLICATED,
+            arguments("an intact member with a shorter log replaces a corrupt primary, which becomes stale", REPLICATED,
                     Map.of(A, damaged(leading(7, 41)), B, following(7, 40)), new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DAMAGED, Lsn.NONE)),
-            arguments("a damaged primary leads on while it is alone", IDLE, Map.of(A, damaged(leading(7, 41)), B, following(7, 41)), new Keep(A)),
-            arguments("a damaged primary that was restarted is promoted anew while it is alone", IDLE, Map.of(A, damaged(restarted(7, 41))),
+            arguments("a corrupt primary is kept if it is the only in-sync member", IDLE, Map.of(A, damaged(leading(7, 41)), B, following(7, 41)), new Keep(A)),
+            arguments("a restarted corrupt primary gets a new epoch if it is the only in-sync member", IDLE, Map.of(A, damaged(restarted(7, 41))),
                     new Promote(SG0, A, new Epoch(7), new Epoch(7), false, PromotionCause.RESTARTED, Lsn.NONE)),
-            arguments("and is followed by a whole active member where there is one", REPLICATED, Map.of(A, damaged(restarted(7, 41)), B, following(7, 40)),
+            arguments("a restarted corrupt primary is replaced by an intact in-sync member", REPLICATED, Map.of(A, damaged(restarted(7, 41)), B, following(7, 40)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DAMAGED, Lsn.NONE)),
-            arguments("but not by one that takes no writes", REPLICATED, Map.of(A, damaged(leading(7, 41)), B, full(following(7, 41))), new Keep(A)),
-            arguments("unless it is about to stop", REPLICATED, Map.of(A, stopping(damaged(leading(7, 41))), B, full(following(7, 41))),
+            arguments("a corrupt primary is not replaced by a member with a full disk", REPLICATED, Map.of(A, damaged(leading(7, 41)), B, full(following(7, 41))), new Keep(A)),
+            arguments("a stopping corrupt primary is replaced even by a member with a full disk", REPLICATED, Map.of(A, stopping(damaged(leading(7, 41))), B, full(following(7, 41))),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DAMAGED, Lsn.NONE)),
-            arguments("who lacks a collection takes over only where nobody has all", REPLICATED, Map.of(B, missing(7, 41), C, lacking(missing(7, 42))),
+            arguments("a member that lacks a collection ranks below a complete one", REPLICATED, Map.of(B, missing(7, 41), C, lacking(missing(7, 42))),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
-            arguments("a damaged primary leads on where the others do not answer", REPLICATED, Map.of(A, damaged(leading(7, 41))), new Keep(A)),
-            arguments("a whole member goes before a damaged one with a longer log", REPLICATED, Map.of(B, damaged(missing(7, 42)), C, missing(7, 41)),
+            arguments("a corrupt primary is kept if the replicas do not respond", REPLICATED, Map.of(A, damaged(leading(7, 41))), new Keep(A)),
+            arguments("an intact member ranks above a corrupt one with a longer log", REPLICATED, Map.of(B, damaged(missing(7, 42)), C, missing(7, 41)),
                     new Promote(SG0, C, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
-            arguments("a damaged replica is not promoted, even alone", REPLICATED, Map.of(B, damaged(missing(7, 41))),
+            arguments("a corrupt replica is not promoted even if it is the only one", REPLICATED, Map.of(B, damaged(missing(7, 41))),
                     unavailable(ProblemCode.NO_INTACT_MEMBER, "http://b:1 (node node-b): ")),
-            arguments("a primary that is being stopped hands over to the longest log", REPLICATED, Map.of(A, stopping(leading(7, 41)), B, following(7, 40), C, following(7, 41)),
+            arguments("a stopping primary hands over to the longest log", REPLICATED, Map.of(A, stopping(leading(7, 41)), B, following(7, 40), C, following(7, 41)),
                     new HandOver(new Promote(SG0, C, new Epoch(7), new Epoch(7), true, PromotionCause.STOPPED, Lsn.NONE))),
-            arguments("but to nobody who is stale", IDLE, Map.of(A, stopping(leading(7, 41)), B, following(7, 41)), new Keep(A)),
-            arguments("nor to one that is being stopped, too, or damaged", REPLICATED,
+            arguments("a stopping primary does not hand over to a stale replica", IDLE, Map.of(A, stopping(leading(7, 41)), B, following(7, 41)), new Keep(A)),
+            arguments("a stopping primary does not hand over to a stopping or corrupt replica", REPLICATED,
                     Map.of(A, stopping(leading(7, 41)), B, stopping(following(7, 41)), C, damaged(following(7, 41))), new Keep(A)),
-            arguments("nobody who is being stopped follows a silent primary", REPLICATED, Map.of(B, stopping(missing(7, 42)), C, missing(7, 41)),
+            arguments("a stopping replica does not replace an unreachable primary", REPLICATED, Map.of(B, stopping(missing(7, 42)), C, missing(7, 41)),
                     new Promote(SG0, C, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
-            arguments("a primary with a full disk hands over to one that has room, however short its log", REPLICATED,
+            arguments("a primary with a full disk hands over to a member with free space, even with a shorter log", REPLICATED,
                     Map.of(A, full(leading(7, 41)), B, full(following(7, 41)), C, following(7, 40)), new HandOver(new Promote(SG0, C, new Epoch(7), new Epoch(7), true, PromotionCause.DISK_FULL, Lsn.NONE))),
-            arguments("and leads on while none has", REPLICATED, Map.of(A, full(leading(7, 41)), B, full(following(7, 41))), new Keep(A)),
+            arguments("a primary with a full disk is kept if all disks are full", REPLICATED, Map.of(A, full(leading(7, 41)), B, full(following(7, 41))), new Keep(A)),
             arguments("a full disk is better than no primary", REPLICATED, Map.of(B, full(missing(7, 41))), new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)),
-            arguments("a primary whose disk hangs is followed by another, which need not miss it, and does not stay active", REPLICATED,
+            arguments("a primary with a stalled disk is replaced without confirmation, and becomes stale", REPLICATED,
                     Map.of(A, hanging("primary", DETECTION), B, following(7, 40)), new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DISK_FAILED, Lsn.NONE)),
-            arguments("not before the time after which any silence counts", REPLICATED, Map.of(A, hanging("primary", DETECTION.minusMillis(1)), B, following(7, 41)), new Keep(A)),
-            arguments("nor by one whose disk hangs, too", REPLICATED, Map.of(A, hanging("primary", DETECTION), B, hanging("replica", DETECTION.dividedBy(2))),
+            arguments("a disk stall shorter than the detection time is tolerated", REPLICATED, Map.of(A, hanging("primary", DETECTION.minusMillis(1)), B, following(7, 41)), new Keep(A)),
+            arguments("a replica with a stalled disk is not promoted", REPLICATED, Map.of(A, hanging("primary", DETECTION), B, hanging("replica", DETECTION.dividedBy(2))),
                     unavailable(ProblemCode.NO_INTACT_MEMBER, "3 s; http://b:1 (node node-b): ")),
-            arguments("a replica's disk may be busy for a moment", REPLICATED, Map.of(A, hanging("primary", DETECTION), B, hanging("replica", Duration.ofMillis(900))),
+            arguments("a short disk stall on the replica is tolerated", REPLICATED, Map.of(A, hanging("primary", DETECTION), B, hanging("replica", Duration.ofMillis(900))),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DISK_FAILED, new Lsn(41))),
-            arguments("a lost copy is followed by another", REPLICATED, Map.of(A, lost(7), B, following(7, 40)),
+            arguments("a primary with a corrupt log is replaced", REPLICATED, Map.of(A, lost(7), B, following(7, 40)),
                     new Promote(SG0, B, new Epoch(7), new Epoch(7), false, PromotionCause.DAMAGED, Lsn.NONE)),
             arguments("a restarted primary waits for a witness", REPLICATED, Map.of(A, restarted(7, 41)),
                     unavailable(ProblemCode.WAITING_FOR_WITNESS, "http://b:1 or http://c:1")),
-            arguments("a lost copy leads nobody", REPLICATED, Map.of(A, lost(7)),
+            arguments("a primary with a corrupt log is never kept", REPLICATED, Map.of(A, lost(7)),
                     unavailable(ProblemCode.NO_INTACT_MEMBER, "http://a:1 (node node-a): ")));
 
     @ParameterizedTest(name = "{0}")
@@ -149,7 +149,7 @@ class FailoverPolicyTest {
         return new MemberReport(false, new Epoch(epoch), new Epoch(epoch), new Lsn(lsn), false, CopyState.WHOLE, "it was restarted");
     }
 
-    /** Of a primary that knows its epoch and has never led it. */
+    /** Returns the report of a primary that has seen its epoch but has not started serving. */
     private static MemberReport called(long epoch, long lsn) {
         return new MemberReport(false, new Epoch(epoch), new Epoch(epoch - 1), new Lsn(lsn), false, CopyState.WHOLE, "");
     }
@@ -166,7 +166,7 @@ class FailoverPolicyTest {
         return new MemberReport(report.leads(), report.seen(), report.led(), report.lastLsn(), report.misses(), report.copy(), false, true, "");
     }
 
-    /** Of a member whose log has waited for its disk for that long. */
+    /** Returns the report of a member whose disk has been stalled for the given time. */
     private static MemberReport hanging(String role, Duration silence) {
         return MemberReport.of(new NodeReport(new NodeId("node"), "1", "c", "sg0", new Epoch(7), new Epoch(7), true, Role.parse(role), new Lsn(41), new Lsn(41), 0, 0,
                 CopyState.WHOLE, Duration.ZERO, false, false, silence, false, "", null, null, Map.of(), 0, new Epoch(7), false), new Epoch(7), DETECTION);
@@ -177,7 +177,7 @@ class FailoverPolicyTest {
     }
 
     private static MemberReport lost(long epoch) {
-        return new MemberReport(false, new Epoch(epoch), new Epoch(epoch), Lsn.NONE, false, CopyState.LOST, "its log is damaged");
+        return new MemberReport(false, new Epoch(epoch), new Epoch(epoch), Lsn.NONE, false, CopyState.LOST, "its log is corrupt");
     }
 
     private static MemberReport missing(long epoch, long lsn) {

@@ -18,16 +18,16 @@ class ForceChoiceTest {
     static final MemberImage B = new MemberImage("http://b:1", new NodeId("node-b"));
 
     static final List<Arguments> COPIES = List.of(
-            arguments("a whole copy may lead", Map.of(A, CopyState.WHOLE, B, CopyState.WHOLE), ""),
-            arguments("a damaged one that is the last may, too", Map.of(A, CopyState.DAMAGED), ""),
-            arguments("or that no whole one could replace", Map.of(A, CopyState.DAMAGED, B, CopyState.DAMAGED), ""),
-            arguments("not while another member's is whole", Map.of(A, CopyState.DAMAGED, B, CopyState.WHOLE),
-                    "that of http://b:1 (node node-b) is whole: promote that one, or stop it if it lacks too much"),
-            arguments("a lost one leads nobody", Map.of(A, CopyState.LOST), "nothing can be served from it"),
-            arguments("nor one that a failed force has left in doubt", Map.of(A, CopyState.UNCERTAIN), "nothing can be served from it"));
+            arguments("an intact member may be promoted", Map.of(A, CopyState.WHOLE, B, CopyState.WHOLE), ""),
+            arguments("a corrupt member may be promoted if it is the only one", Map.of(A, CopyState.DAMAGED), ""),
+            arguments("a corrupt member may be promoted if all are corrupt", Map.of(A, CopyState.DAMAGED, B, CopyState.DAMAGED), ""),
+            arguments("a corrupt member is rejected if another is intact", Map.of(A, CopyState.DAMAGED, B, CopyState.WHOLE),
+                    "the data of http://b:1 (node node-b) is intact; promote that member, or stop it first if it is too far behind"),
+            arguments("a member with a corrupt log is rejected", Map.of(A, CopyState.LOST), "the member cannot serve any data"),
+            arguments("a member with a failed fsync is rejected", Map.of(A, CopyState.UNCERTAIN), "the member cannot serve any data"));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("COPIES")
+    @FieldSource("CASES")
     void chooses(String name, Map<MemberImage, CopyState> copies, String refusal) {
         assertThat(ForceChoice.refusal(A, copies).orElse("")).as(name).isEqualTo(refusal);
     }

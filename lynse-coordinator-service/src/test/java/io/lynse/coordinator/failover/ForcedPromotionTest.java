@@ -36,8 +36,8 @@ class ForcedPromotionTest {
 
     @Test
     void theAuditNamesWhoMayGoOnWithoutIt() {
-        assertThat(forced.told(B, E8).audit()).isEqualTo("shard group sg0: http://b:1 (node node-b) was promoted to epoch 8 by force; what it lacks is lost,"
-                + " and so is what these acknowledge before they hear of it: http://a:1 (node node-a)");
+        assertThat(forced.told(B, E8).audit()).isEqualTo("shard group sg0: http://b:1 (node node-b) was force-promoted to epoch 8; writes that it lacks are lost,"
+                + " as are writes that these members acknowledge before they see the new epoch: http://a:1 (node node-a)");
     }
 
     private static MemberImage member(String name) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** In every case the question is whether A may be promoted. */
+/** Each case checks whether member A may be promoted. */
 class RestartCheckTest {
 
     static final List<Arguments> TABLE = List.of(

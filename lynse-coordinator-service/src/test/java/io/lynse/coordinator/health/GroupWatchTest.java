@@ -26,15 +26,15 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Group sg0, epoch 7: a is primary, b is active. Probed every 1,000 ms, three failures open a breaker. Times are milliseconds. */
+/** Uses group sg0 in epoch 7, with primary a and in-sync replica b. The probe interval is 1,000 ms, and three failures open a breaker. Times are in milliseconds. */
 class GroupWatchTest {
 
     private static final MemberImage A = new MemberImage("http://a:1", new NodeId("node-a"));
     private static final MemberImage B = new MemberImage("http://b:1", new NodeId("node-b"));
     private static final Optional<LeaseEpoch> LEADS = Optional.of(new LeaseEpoch(4));
     private static final Optional<LeaseEpoch> FOLLOWS = Optional.empty();
-    private static final Sighting REFUSED = new Sighting.Refused("nobody listens");
-    private static final Sighting SILENT = new Sighting.Silent("no answer");
+    private static final Sighting REFUSED = new Sighting.Refused("connection refused");
+    private static final Sighting SILENT = new Sighting.Silent("no response");
 
     private final ShardGroupImage group = group(7, A, new ReplicaImage(B, ReplicaState.ACTIVE));
     private final GroupWatch watch = watch(true);
@@ -56,7 +56,7 @@ class GroupWatchTest {
         probed(A, REFUSED, 1001, LEADS);
         for (long at = 1025; at <= 1050; at += 25) {
             assertThat(tick(at - 1, LEADS)).isEmpty();
-            assertThat(tick(at, LEADS)).as("whoever may follow it is asked at the same pace").containsExactly(new Action.Probe(A), new Action.Probe(B));
+            assertThat(tick(at, LEADS)).as("the candidate is probed at the same rate").containsExactly(new Action.Probe(A), new Action.Probe(B));
             probed(B, missing(), at + 1, LEADS);
             assertThat(watch.decision()).isEqualTo(new Keep(A));
             if (at < 1050) probed(A, REFUSED, at + 1, LEADS);
@@ -77,7 +77,7 @@ class GroupWatchTest {
         assertThat(probed(B, missing(), 1201, LEADS)).hasAtLeastOneElementOfType(Action.Lead.class);
     }
 
-    /** It heard the primary a moment later than this coordinator did: that must not cost another interval. */
+    /** The replica lost the primary slightly later than the coordinator did. That must not delay failover by a whole interval. */
     @Test
     void aCandidateThatStillHearsASilentOneIsAskedAgainSoon() {
         calm(watch, LEADS);
@@ -88,7 +88,7 @@ class GroupWatchTest {
         assertThat(probed(B, missing(), 4001, LEADS)).hasAtLeastOneElementOfType(Action.Lead.class);
     }
 
-    /** Its metrics would tell of it for ever, and whoever comes to its address would inherit its failures. */
+    /** Otherwise its metrics would remain forever, and a new node at that address would inherit its failures. */
     @Test
     void theBreakerGoesWithTheMember() {
         var breakers = NodeBreaker.registry(3);
@@ -129,7 +129,7 @@ class GroupWatchTest {
         calm(strict, LEADS);
         strict.on(new Event.Tick(), group, LEADS, at(1000));
         strict.on(new Event.Probed(A.uri(), REFUSED), group, LEADS, at(1001));
-        assertThat(strict.on(new Event.Suspected(A.uri()), group, LEADS, at(1500))).as("whatever clients complain of").isEmpty();
+        assertThat(strict.on(new Event.Suspected(A.uri()), group, LEADS, at(1500))).as("failure reports are ignored").isEmpty();
         assertThat(strict.on(new Event.Tick(), group, LEADS, at(1999))).isEmpty();
     }
 
@@ -138,7 +138,7 @@ class GroupWatchTest {
         calm(watch, LEADS);
         assertThat(watch.on(new Event.Suspected(A.uri()), group, LEADS, at(300))).containsExactly(new Action.Probe(A));
         probed(A, leading(), 301, LEADS);
-        assertThat(watch.on(new Event.Suspected(A.uri()), group, LEADS, at(302))).as("not as often as somebody complains").isEmpty();
+        assertThat(watch.on(new Event.Suspected(A.uri()), group, LEADS, at(302))).as("probes of a suspected node are rate-limited").isEmpty();
         assertThat(tick(400, LEADS)).containsExactly(new Action.Probe(A));
     }
 
@@ -152,7 +152,7 @@ class GroupWatchTest {
         assertThat(watch.decision()).isEqualTo(new HandOver(next));
         assertThat(tick(1500, LEADS)).as("one at a time").doesNotContain(new Action.SwitchOver(next));
         watch.on(new Event.Settled(), group, LEADS, at(1600));
-        assertThat(tick(2100, LEADS)).as("one that failed is tried again").contains(new Action.SwitchOver(next));
+        assertThat(tick(2100, LEADS)).as("a failed switchover is retried").contains(new Action.SwitchOver(next));
     }
 
     @Test
@@ -167,13 +167,13 @@ class GroupWatchTest {
     void aLeaderThatAloneMissesThePrimaryAsksAndGivesUp() {
         calm(watch, LEADS);
         assertThat(lose(A, SILENT, hearing(), LEADS)).contains(new Action.AskOthers(List.of(A.uri())));
-        assertThat(tick(3901, LEADS)).as("once an interval").isEmpty();
+        assertThat(tick(3901, LEADS)).as("at most once per interval").isEmpty();
         assertThat(watch.on(new Event.ReachedByOther(A.uri()), group, LEADS, at(3910))).contains(new Action.GiveUpLease(A.uri()));
     }
 
     @Test
     void aLeaderThatReachesADamagedPrimaryAndNobodyElseAsksAndGivesUp() {
-        var damaged = met("node-a", new MemberReport(true, new Epoch(7), new Epoch(7), new Lsn(41), false, CopyState.DAMAGED, "a row is not what was written"));
+        var damaged = met("node-a", new MemberReport(true, new Epoch(7), new Epoch(7), new Lsn(41), false, CopyState.DAMAGED, "row checksum mismatch"));
         var asked = new ArrayList<Action>();
         for (long at = 0; at <= 3000; at += 1000) {
             tick(at, LEADS);
@@ -251,7 +251,7 @@ class GroupWatchTest {
         var copied = new Event.Probed(B.uri(), met("node-x", hearingReport()));
         assertThat(watch.on(copied, three, LEADS, at(1))).containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
         watch.on(new Event.Probed(c.uri(), met("node-c", hearingReport())), three, LEADS, at(2));
-        watch.on(new Event.Settled(), three, LEADS, at(10)); // refused: it is a copy of another node
+        watch.on(new Event.Settled(), three, LEADS, at(10)); // rejected as a clone of another node
         assertThat(watch.on(new Event.Tick(), three, LEADS, at(1001))).contains(new Action.Bind(c.uri(), new NodeId("node-c"))).doesNotContain(new Action.Bind(B.uri(), new NodeId("node-x")));
     }
 
@@ -273,20 +273,20 @@ class GroupWatchTest {
         lose(A, SILENT, missing(), LEADS);
         watch.on(new Event.Settled(), group, LEADS, at(3905));
         ShardGroupImage promoted = group(8, B, new ReplicaImage(A, ReplicaState.STALE));
-        assertThat(watch.on(new Event.Tick(), promoted, LEADS, at(3906))).as("it is shown its view, and not promoted again").contains(new Action.Probe(B)).doesNotHaveAnyElementsOfTypes(Action.Lead.class);
+        assertThat(watch.on(new Event.Tick(), promoted, LEADS, at(3906))).as("the new primary receives its assignment and is not promoted again").contains(new Action.Probe(B)).doesNotHaveAnyElementsOfTypes(Action.Lead.class);
         assertThat(watch.decision()).isNull();
     }
 
     @Test
     void whoCannotBeAskedIsNotReplaced() {
         calm(watch, LEADS);
-        lose(A, new Sighting.Odd("it refuses this coordinator's key"), missing(), LEADS);
+        lose(A, new Sighting.Odd("API key rejected"), missing(), LEADS);
         assertThat(tick(5000, LEADS)).doesNotHaveAnyElementsOfTypes(Action.Lead.class);
-        assertThat(watch.decision()).as("nor taken for a primary that leads").isInstanceOf(Disputed.class);
+        assertThat(watch.decision()).as("the primary does not count as working either").isInstanceOf(Disputed.class);
         assertThat(watch.unhealthy(A.uri())).isFalse();
     }
 
-    /** Three probes in a row bring that of one, while the other goes on answering. @return what the last one leads to */
+    /** Fails three consecutive probes of one member while B keeps responding. Returns the actions after the last probe. */
     private List<Action> lose(MemberImage one, Sighting loss, Sighting other, Optional<LeaseEpoch> lease) {
         List<Action> last = List.of();
         for (long at = 1000; at <= 3000; at += 1000) {

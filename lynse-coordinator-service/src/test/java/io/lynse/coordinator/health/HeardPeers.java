@@ -3,10 +3,14 @@ package io.lynse.coordinator.health;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** {@link Peers} that are not there, and what they were told. */
+/** A fake {@link Peers} that records the messages sent. */
 public final class HeardPeers implements Peers {
 
-    /** @param to {@code leader}, {@code others} or an address */
+    /**
+     * One recorded message.
+     *
+     * @param to {@code leader}, {@code others} or an address
+     */
     public record Told(String to, Message message) {}
 
     private final List<Told> told = new CopyOnWriteArrayList<>();

@@ -23,10 +23,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A group of one node. */
+/** Uses a group of one node. */
 class HeartbeatTest {
 
-    private static final String NODE = "http://heartbeat:1"; // in-process servers have one name space per JVM
+    private static final String NODE = "http://heartbeat:1"; // in-process server names are global to the JVM
     private static final String COORDINATOR = "http://coordinator:1";
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final int PROBES = 40;
@@ -35,7 +35,7 @@ class HeartbeatTest {
     private final AtomicInteger attempts = new AtomicInteger();
     private final ClusterHealth health = new ClusterHealth();
 
-    /** Each attempt reads the metadata and writes a line to the log, and what is in its way may stay for days. */
+    /** Each attempt reads the metadata and logs a warning, and the failure can persist for days. */
     @Test
     void aGroupThatCannotBeBroughtInLineIsNotTriedWithEveryProbe() {
         try (var _ = new FakeShard(NODE, "node"); var shards = ShardClients.over(FakeShard::channel)) {
@@ -49,12 +49,12 @@ class HeartbeatTest {
                 await().atMost(LONG).until(() -> attempts.get() > 0);
                 int before = probes.get();
                 await().atMost(LONG).until(() -> probes.get() >= before + PROBES);
-                assertThat(attempts.get()).as("one, and another one where this machine stood still").isLessThan(PROBES / 4);
+                assertThat(attempts.get()).as("one attempt, or a few if the machine paused").isLessThan(PROBES / 4);
             }
         }
     }
 
-    /** Its probe takes as long as it may, and the next one is due then. Others can serve meanwhile. */
+    /** Each probe of the hung node takes a full interval, so the monitor is never idle. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aNodeThatHangsDoesNotKeepACoordinatorFromStarting() {
@@ -64,7 +64,7 @@ class HeartbeatTest {
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
             }
-            return new ProbeResult.Silent("no answer in time");
+            return new ProbeResult.Silent("timed out");
         };
         var interval = Duration.ofMillis(50);
         try (var shards = ShardClients.over(FakeShard::channel);
@@ -84,6 +84,6 @@ class HeartbeatTest {
 
     private void fail() {
         attempts.incrementAndGet();
-        throw new IllegalStateException("the group cannot be brought in line");
+        throw new IllegalStateException("simulated reconciliation failure");
     }
 }

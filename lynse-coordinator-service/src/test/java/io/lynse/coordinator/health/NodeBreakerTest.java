@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class NodeBreakerTest {
 
-    // One letter a probe: s succeeds, f fails. In capitals: the node counts as unhealthy after it.
+    // One letter per probe: s succeeds and f fails. A capital letter means that the node is unhealthy after that probe.
     static final List<Arguments> TABLE = List.of(
             arguments(3, "sss"),
             arguments(3, "ffF"),

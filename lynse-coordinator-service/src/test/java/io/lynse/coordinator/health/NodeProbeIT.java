@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Both forms of a probe over real sockets. Nothing listens on a gRPC port here unless a test says so. */
+/** Tests gRPC and HTTP probes over real sockets. The gRPC port is closed unless a test opens it. */
 class NodeProbeIT {
 
     private static final ShardGroupImage GROUP =
@@ -67,7 +67,7 @@ class NodeProbeIT {
         node.start();
     }
 
-    /** Reads the request first, as a node does: the JDK's own 404 closes the connection, which may break while the caller still sends. */
+    /** Reads the request before responding, as a real node does. The JDK's default 404 closes the connection, which can fail a client that is still sending. */
     private static void answer(HttpExchange exchange, int code) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
@@ -85,21 +85,21 @@ class NodeProbeIT {
     @Test
     void aNodeThatAnswersByHttpAloneIsAliveAndSaysSo() {
         assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
-                .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("gRPC fails").contains("Connection refused"));
+                .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("responds over HTTP but not over gRPC").contains("Connection refused"));
     }
 
     @Test
     void aNodeThatRefusesTheKeyByHttpSaysSoToo() {
         node.createContext(GrpcWeb.PATH, exchange -> answer(exchange, 401));
         assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
-                .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("it refuses this coordinator's key"));
+                .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("the node rejected this coordinator's API key"));
     }
 
     @Test
     void aNodeWhoseMemberHangsIsSilentThoughItsProcessLives() {
         node.createContext(GrpcWeb.PATH, _ -> LockSupport.park());
         assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
-                .isInstanceOfSatisfying(ProbeResult.Silent.class, silent -> assertThat(silent.reason()).contains("its process lives"));
+                .isInstanceOfSatisfying(ProbeResult.Silent.class, silent -> assertThat(silent.reason()).contains("the process is running"));
     }
 
     @Test
@@ -113,7 +113,7 @@ class NodeProbeIT {
         status = 400;
         assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN)).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> {
             assertThat(refused.state()).isEqualTo(NodeState.WRONG_CERTIFICATE);
-            assertThat(refused.reason()).contains("it wants a secure connection");
+            assertThat(refused.reason()).contains("the node requires TLS");
         });
     }
 
@@ -132,24 +132,24 @@ class NodeProbeIT {
         }
     }
 
-    /** Its gRPC port is closed, too. */
+    /** The node's gRPC port is closed as well. */
     @Test
     void aNodeThatAnswersInPlainWhereItShouldNotLivesAndSaysSo() throws IOException {
         try (var plain = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> answerInPlain(plain));
             ProbeResult result = probe.probe("https://127.0.0.1:" + plain.getLocalPort(), VIEW, WITHIN);
-            assertThat(result).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> assertThat(refused.reason()).contains("it shows no certificate"));
+            assertThat(result).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> assertThat(refused.reason()).contains("the node does not use TLS"));
         }
     }
 
-    /** As a web server does that takes the client's first words for a malformed request. */
+    /** Behaves like a plain HTTP server that treats the TLS handshake as a malformed request. */
     private static void answerInPlain(ServerSocket plain) {
         while (!plain.isClosed()) {
             try (Socket caller = plain.accept()) {
                 caller.getInputStream().read(new byte[1 << 14]);
                 caller.getOutputStream().write("HTTP/1.1 400 \r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             } catch (IOException gone) {
-                // The next one, or the end.
+                // The client disconnected, or the server socket was closed.
             }
         }
     }
@@ -161,11 +161,11 @@ class NodeProbeIT {
             port = free.getLocalPort();
         }
         ProbeResult result = probe.probe(uri(port), VIEW, WITHIN);
-        assertThat(result).isInstanceOfSatisfying(ProbeResult.NobodyListens.class, gone -> assertThat(gone.reason()).contains("Connection refused"));
+        assertThat(result).isInstanceOfSatisfying(ProbeResult.NobodyListens.class, gone -> assertThat(gone.reason()).contains("connection refused"));
         assertThat(result.alive()).isFalse();
     }
 
-    /** What breaks is the connection that was there; a new one is refused. */
+    /** The open connection breaks, and a new one is refused. */
     @Test
     void whoDiesUnderAnOpenConnectionIsGoneAtOnce() throws IOException {
         var dying = new AtomicReference<Server>();
@@ -178,7 +178,7 @@ class NodeProbeIT {
         assertThat(probe.probe(uri(GrpcPort.httpPort(dying.get().getPort())), VIEW, WITHIN)).isInstanceOf(ProbeResult.NobodyListens.class);
     }
 
-    /** As one that begins to leave, or is overwhelmed: only where both ports refuse a connection nobody listens. */
+    /** A node that is shutting down or overloaded does this. The process counts as dead only if both ports refuse connections. */
     @Test
     void aNodeWhoseGrpcPortTakesConnectionsAndEndsThemIsSilent() throws IOException {
         try (var grpc = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -190,9 +190,9 @@ class NodeProbeIT {
     private static void hangUp(ServerSocket port) {
         while (!port.isClosed()) {
             try (Socket _ = port.accept()) {
-                // Closed at once.
+                // Close immediately.
             } catch (IOException gone) {
-                // The end.
+                // The server socket was closed.
             }
         }
     }

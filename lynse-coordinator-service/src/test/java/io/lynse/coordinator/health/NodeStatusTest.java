@@ -27,15 +27,15 @@ class NodeStatusTest {
     static final MemberImage NEW = new MemberImage("http://a:1", null);
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the member itself", KNOWN, answer("node-a", "c1", 7, ""), NodeState.HEALTHY, ""),
-            arguments("a node met for the first time", NEW, answer("node-x", "c1", 7, ""), NodeState.HEALTHY, ""),
-            arguments("a node that has seen a later epoch joins once it is promoted above it", NEW, answer("node-x", "", 9, "it has not adopted a view"), NodeState.HEALTHY, "it has not adopted a view"),
-            arguments("a node of another cluster", KNOWN, answer("node-a", "c2", 7, ""), NodeState.OTHER_CLUSTER, "it belongs to cluster c2, this is c1"),
-            arguments("a disk of another shard group", NEW, answer("node-b", "c1", "sg1", 7, ""), NodeState.OTHER_GROUP, "its data directory belongs to shard group sg1, not to sg0"),
-            arguments("a wiped disk", KNOWN, answer("node-b", "c1", 7, ""), NodeState.OTHER_NODE, "node node-b answers at its address, the cluster waits for node node-a"),
+            arguments("the expected member", KNOWN, answer("node-a", "c1", 7, ""), NodeState.HEALTHY, ""),
+            arguments("a node seen for the first time", NEW, answer("node-x", "c1", 7, ""), NodeState.HEALTHY, ""),
+            arguments("a node that has seen a later epoch joins once it is promoted above it", NEW, answer("node-x", "", 9, "no assignment yet"), NodeState.HEALTHY, "no assignment yet"),
+            arguments("a node of another cluster", KNOWN, answer("node-a", "c2", 7, ""), NodeState.OTHER_CLUSTER, "the node belongs to cluster c2, not to c1"),
+            arguments("a disk of another shard group", NEW, answer("node-b", "c1", "sg1", 7, ""), NodeState.OTHER_GROUP, "the node's data directory belongs to shard group sg1, not to sg0"),
+            arguments("a wiped disk", KNOWN, answer("node-b", "c1", 7, ""), NodeState.OTHER_NODE, "node node-b responds at this address, but the cluster expects node node-a"),
             arguments("a node with data of its own", NEW, answer("node-x", "", 1, "this node holds collections of its own"), NodeState.NOT_JOINED, "this node holds collections of its own"),
-            arguments("a wrong key", KNOWN, new ProbeResult.Refused(NodeState.WRONG_KEY, "it refuses"), NodeState.WRONG_KEY, "it refuses"),
-            arguments("only HTTP answers", KNOWN, new ProbeResult.HttpOnly("gRPC fails"), NodeState.GRPC_UNREACHABLE, "gRPC fails"));
+            arguments("a wrong key", KNOWN, new ProbeResult.Refused(NodeState.WRONG_KEY, "API key rejected"), NodeState.WRONG_KEY, "API key rejected"),
+            arguments("only HTTP responds", KNOWN, new ProbeResult.HttpOnly("gRPC fails"), NodeState.GRPC_UNREACHABLE, "gRPC fails"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -55,8 +55,8 @@ class NodeStatusTest {
     @Test
     void onlyAKnownMemberIsDisplacedAndOnlyByAnotherNodeOfAnotherCluster() {
         assertThat(isDisplaced(KNOWN, "node-b", "c2")).isTrue();
-        assertThat(isDisplaced(KNOWN, "node-a", "c2")).as("it is there: this coordinator may be wrong").isFalse();
-        assertThat(isDisplaced(KNOWN, "node-b", "c1")).as("that one may take its place").isFalse();
+        assertThat(isDisplaced(KNOWN, "node-a", "c2")).as("same node id: this coordinator's cluster id may be the wrong one").isFalse();
+        assertThat(isDisplaced(KNOWN, "node-b", "c1")).as("a node of this cluster can replace the member").isFalse();
         assertThat(isDisplaced(NEW, "node-b", "c2")).isFalse();
     }
 

@@ -34,7 +34,7 @@ class ReplicationLagTest {
         assertThat(lag.of(B, 13 * SECOND)).contains(new Behind(4, Duration.ofSeconds(3)));
         lag.memberAt(B, new Lsn(8));
         assertThat(lag.of(B, 13 * SECOND)).contains(new Behind(1, Duration.ofSeconds(1)));
-        lag.memberAt(B, new Lsn(12)); // heard later than the primary
+        lag.memberAt(B, new Lsn(12)); // the member's report is newer than the primary's
         assertThat(lag.of(B, 13 * SECOND)).contains(new Behind(0, Duration.ZERO));
     }
 

@@ -7,19 +7,23 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Leadership} that the test sets, and what it was given up for. */
+/** A {@link Leadership} that the test controls. It records the reason for stepping down. */
 public final class FixedLeadership implements Leadership {
 
     private volatile @Nullable LeaseEpoch lease;
     private final AtomicReference<@Nullable Runnable> listener = new AtomicReference<>();
     private volatile @Nullable String givenUp;
 
-    /** @param lease null: does not lead */
+    /**
+     * Creates the fake.
+     *
+     * @param lease the held lease epoch, or null for a standby
+     */
     public FixedLeadership(@Nullable LeaseEpoch lease) {
         this.lease = lease;
     }
 
-    /** Of a coordinator alone, where no lease was ever taken. */
+    /** Returns the leadership of a single coordinator in a cluster that has never had a lease. */
     public static FixedLeadership alone() {
         return new FixedLeadership(LeaseEpoch.NONE);
     }

@@ -8,7 +8,7 @@ import io.lynse.metadata.LeaseImage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Rules 13 and 14. The lease lasts 5 s, the holder counts 4 of them; times are seconds of one coordinator's clock. */
+/** Tests rules 13 and 14 of docs/internals/replication-model.md. The lease lasts 5 s, of which the holder uses 4 s. Times are seconds on one coordinator's clock. */
 class LeaseCoreTest {
 
     private static final LeaseImage.Holder ME = new LeaseImage.Holder("c1", "x");
@@ -51,14 +51,14 @@ class LeaseCoreTest {
         assertThat(lease.due(at(1))).contains(new Command.AcquireLease(ME, FIRST, 4));
     }
 
-    /** Nobody but this process could think that it leads by it. */
+    /** No other process can be relying on that lease. */
     @Test
     void itsOwnThatRanOutIsTakenAnewAtOnce() {
         lease.due(at(0));
         lease.answered(new LeaseImage(FIRST, ME, 0), at(0));
         lease.due(at(1));
         lease.failed();
-        lease.observe(new LeaseImage(FIRST, ME, 1), at(4)); // it was decided all the same
+        lease.observe(new LeaseImage(FIRST, ME, 1), at(4)); // the renewal was committed after all
         assertThat(lease.due(at(4))).contains(new Command.AcquireLease(ME, FIRST, 1));
     }
 

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Coordinators of one metadata, on one clock that the test sets. A lease lasts 5 s, of which its holder counts 4. */
+/** Tests coordinators that share metadata and a fake clock. A lease lasts 5 s, of which the holder uses 4 s. */
 class LeaseKeeperTest {
 
     private static final LeaseEpoch FIRST = LeaseEpoch.NONE.next();
@@ -50,14 +50,14 @@ class LeaseKeeperTest {
         });
     }
 
-    /** Nobody would know where the leader is. But once the others are long silent it takes the place of one. */
+    /** Other coordinators could not find an unregistered leader. It takes a slot once the others have long been inactive. */
     @Test
     void whoHasNoPlaceAmongTheCoordinatorsDoesNotLead() {
         for (int i = 0; i < Decision.COORDINATORS_MAX; i++) metadata.propose(new Command.AnnounceCoordinator(holder("other" + i, "x"), "http://other:1"), soon());
         looks(c1);
         assertThat(c1.leads()).isEmpty();
         assertThat(metadata.image().lease()).isEqualTo(LeaseImage.NONE);
-        assertThat(c1.noLeader().message()).contains("there are " + Decision.COORDINATORS_MAX + " coordinators already");
+        assertThat(c1.noLeader().message()).contains("the cluster already has the maximum of " + Decision.COORDINATORS_MAX + " coordinators");
         pass(49.9);
         looks(c1);
         assertThat(c1.leads()).isEmpty();
@@ -90,11 +90,11 @@ class LeaseKeeperTest {
             looks(c1, c2);
         }
         assertThat(c1.leads()).contains(FIRST);
-        // In 15 s a renewal each second, and from the standby three announcements a lease.
+        // Over 15 s, expect one renewal per second and three announcements per lease from the standby.
         assertThat(metadata.commands().size() - before).isBetween(20, 25);
     }
 
-    /** However its thread is doing: nobody looks here. */
+    /** The lease expires although the controller is never polled. */
     @Test
     void aLeaseEndsByTheClock() {
         looks(c1);
@@ -191,9 +191,9 @@ class LeaseKeeperTest {
         assertThat(heard).hasValue(2);
     }
 
-    // ---- commands of a leader
+    // Restarts and leader commands
 
-    /** It was killed, and is started again on the same machine with the same cache. */
+    /** Simulates a kill and a restart with the same cache file. */
     @Test
     void whoKnowsThatItsPredecessorIsDeadDoesNotWaitForIt() {
         looks(c1);
@@ -215,7 +215,7 @@ class LeaseKeeperTest {
         assertThat(c2.leads()).contains(FIRST.next());
     }
 
-    /** Of the two one runs and the other is started beside it with another cache: that one knows of no predecessor. */
+    /** The third process has a different cache file, so it has no predecessor. */
     @Test
     void aThirdProcessWithTheIdNeverLeadsBesideTheRestartedOne() {
         looks(c1);
@@ -236,12 +236,12 @@ class LeaseKeeperTest {
         assertThat(metadata.commands()).endsWith(new Command.Led(FIRST, new Command.CreateDatabase("db")));
     }
 
-    /** Else nobody would know what to mend. */
+    /** The operator needs the cause in order to fix it. */
     @Test
     void whereTheMetadataIsSilentItSaysSo() {
         metadata.silence(true);
         c1.look();
-        assertThat(c1.noLeader().message()).isEqualTo("no active coordinator leader is available: silenced by the test");
+        assertThat(c1.noLeader().message()).isEqualTo("no active coordinator leader is available: simulated metadata outage");
         metadata.silence(false);
         pass(2);
         looks(c1);
@@ -256,7 +256,7 @@ class LeaseKeeperTest {
         assertThat(metadata.commands()).isEqualTo(before);
     }
 
-    /** It looked at the clock, was stopped for a minute, and goes on where it was. */
+    /** Simulates a long pause after the coordinator checked its lease. */
     @Test
     void aCommandOfAnEarlierLeaseChangesNothing() {
         looks(c1, c2);
@@ -274,7 +274,7 @@ class LeaseKeeperTest {
                 .isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Conflict.class));
     }
 
-    /** Nobody can tell whether the lease is over; that the command was refused is known. */
+    /** It is unknown whether the lease was lost, but the command is known to have been rejected. */
     @Test
     void aRefusalStaysOneWhereTheMetadataCannotBeReadAfterIt() {
         looks(c1, c2);

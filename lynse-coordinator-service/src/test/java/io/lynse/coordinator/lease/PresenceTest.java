@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A lease of 6 s; times are seconds of one coordinator's clock. */
+/** The lease lasts 6 s. Times are seconds on one coordinator's clock. */
 class PresenceTest {
 
     private static final LeaseImage.Holder ME = new LeaseImage.Holder("c1", "x");

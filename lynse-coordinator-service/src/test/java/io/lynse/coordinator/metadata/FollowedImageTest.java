@@ -25,7 +25,7 @@ class FollowedImageTest {
     @Test
     void changesApplyToTheImageTheyFollow() {
         assertThat(AT_5.after(new News.Changes(5, 7, List.of(CREATED)))).contains(new FollowedImage(7, SECOND));
-        assertThat(AT_5.after(new News.Changes(5, 5, List.of()))).as("a sign of life").contains(AT_5);
+        assertThat(AT_5.after(new News.Changes(5, 5, List.of()))).as("a heartbeat").contains(AT_5);
     }
 
     @Test
@@ -35,7 +35,7 @@ class FollowedImageTest {
 
     @Test
     void changesThatOverlapOrLeaveAGapAreAskedForAgain() {
-        assertThat(new FollowedImage(7, SECOND).after(new News.Changes(5, 9, List.of(CREATED, OTHER)))).as("a read came first").isEmpty();
+        assertThat(new FollowedImage(7, SECOND).after(new News.Changes(5, 9, List.of(CREATED, OTHER)))).as("a confirmed read came first").isEmpty();
         assertThat(AT_5.after(new News.Changes(6, 9, List.of(OTHER)))).as("a gap").isEmpty();
     }
 
@@ -44,7 +44,7 @@ class FollowedImageTest {
         assertThat(AT_5.after(new News.Whole(9, SECOND))).contains(new FollowedImage(9, SECOND));
         assertThat(new FollowedImage(9, SECOND).after(new News.Whole(8, SECOND))).isEmpty();
         var cached = new FollowedImage(0, SECOND);
-        assertThat(cached.after(new News.Whole(4, FIRST))).as("of an owner that lags behind the cache").isEmpty();
+        assertThat(cached.after(new News.Whole(4, FIRST))).as("the owner lags behind the cache").isEmpty();
         assertThat(cached.after(new News.Whole(9, SECOND))).contains(new FollowedImage(9, SECOND));
         assertThat(cached.newer(4, FIRST)).isSameAs(cached);
     }

@@ -28,7 +28,7 @@ class FormationPolicyTest {
         var formed = decide(null, idle(A), idle(B), idle(C), idle(D));
         assertThat(formed).isInstanceOfSatisfying(Formation.Form.class, form -> assertThat(form.owners()).isEqualTo(WANTED));
         var byAnother = FormationPolicy.decide(List.of(C, A, B), heard(idle(D), idle(C), idle(B), idle(A)), null);
-        assertThat(((Formation.Form) byAnother).group()).as("whoever forms it").isEqualTo(((Formation.Form) formed).group());
+        assertThat(((Formation.Form) byAnother).group()).as("every coordinator derives the same group id").isEqualTo(((Formation.Form) formed).group());
     }
 
     @Test
@@ -46,8 +46,8 @@ class FormationPolicyTest {
     @Test
     void followsWhoeverKeepsTheClusterThoughOthersAreNotHeard() {
         assertThat(decide(null, owner(A, "one"), new Heard(B, null), idle(C), new Heard(D, null)))
-                .as("and B, which A knows as an owner").isEqualTo(new Formation.Follow("one", List.of(A, B)));
-        assertThat(decide("one", idle(A), owner(D, "one"), idle(C))).as("owners that are not the listed ones").isEqualTo(new Formation.Follow("one", List.of(D)));
+                .as("includes B, which A lists as an owner").isEqualTo(new Formation.Follow("one", List.of(A, B)));
+        assertThat(decide("one", idle(A), owner(D, "one"), idle(C))).as("the actual owners differ from the configured ones").isEqualTo(new Formation.Follow("one", List.of(D)));
     }
 
     @Test
@@ -56,7 +56,7 @@ class FormationPolicyTest {
         assertThat(decide(null, owner(A, null), owner(B, null), new Heard(C, null))).isEqualTo(new Formation.Seed(GROUP, OWNERS, List.of(A, B), List.of()));
     }
 
-    /** With fewer members those that were heard would be a majority among themselves, and the others another one. */
+    /** With a smaller membership, the responding owners could form one quorum and the others a second. */
     @Test
     void whoIsNotHeardStaysAMemberOfTheGroupThatIsJoined() {
         assertThat(decide(null, owner(A, null), idle(B), new Heard(C, null))).isEqualTo(new Formation.Seed(GROUP, OWNERS, List.of(A, B), List.of(B)));
@@ -66,47 +66,47 @@ class FormationPolicyTest {
     void waitsForAGroupThatDoesNotSayYetWhoBelongsToIt() {
         var starting = new Heard(A, state("a", GROUP, null, List.of()));
         assertThat(decide(null, starting, idle(B), new Heard(C, null))).isEqualTo(new Formation.Wait(List.of(A, C)));
-        assertThat(decide(null, starting, owner(B, null), idle(C))).as("one that does").isEqualTo(new Formation.Seed(GROUP, OWNERS, WANTED, List.of(A, C)));
+        assertThat(decide(null, starting, owner(B, null), idle(C))).as("another owner reports the membership").isEqualTo(new Formation.Seed(GROUP, OWNERS, WANTED, List.of(A, C)));
     }
 
     @Test
     void neverChoosesBetweenTwoClusters() {
         assertThat(decide(null, owner(A, "one"), owner(B, "two"), idle(C))).isInstanceOfSatisfying(
-                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("one by [http://a:1]", "two by [http://b:1]"));
+                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("one on [http://a:1]", "two on [http://b:1]"));
         assertThat(decide("one", owner(A, "two"), idle(B), idle(C))).isInstanceOfSatisfying(
-                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("belongs to cluster one", "two by [http://a:1]", "--cluster-config"));
-        assertThat(decide("one", owner(A, "two"), owner(B, "one"), idle(C))).as("its own is there").isEqualTo(new Formation.Follow("one", List.of(B)));
+                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("belongs to cluster one", "two on [http://a:1]", "--cluster-config"));
+        assertThat(decide("one", owner(A, "two"), owner(B, "one"), idle(C))).as("the cached cluster is among them").isEqualTo(new Formation.Follow("one", List.of(B)));
     }
 
     @Test
     void neverFormsAClusterAnewThatExisted() {
         assertThat(decide("one", idle(A), idle(B), idle(C))).isInstanceOfSatisfying(
-                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("disks were lost", "Restore"));
+                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("data was lost", "Restore"));
         assertThat(decide("one", idle(A), new Heard(B, null), idle(C))).isEqualTo(new Formation.Wait(List.of(B)));
     }
 
-    /** Its old copy would keep everybody waiting for owners that have lost theirs. */
+    /** Otherwise its leftover metadata would keep coordinators waiting for owners that have lost their data. */
     @Test
     void anOwnerThatWasTakenOutStandsForNobodyOnceItsSuccessorsWereHeard() {
         var left = new Heard(B, state("b", GROUP, "one", List.of(new OwnerState.Owner(new NodeId("a"), A.grpcAddress()))));
         assertThat(decide("one", new Heard(A, state("wiped", null, null, List.of())), left, idle(C))).isInstanceOfSatisfying(
-                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("disks were lost", "metadata recover --from-cache"));
+                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("data was lost", "metadata recover --from-cache"));
         assertThat(decide(null, new Heard(A, state("wiped", null, null, List.of())), left, idle(C))).isInstanceOfSatisfying(
                 Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("cluster one", "metadata recover --from-cache"));
-        assertThat(decide("one", new Heard(A, null), left, idle(C))).as("A may have it").isEqualTo(new Formation.Follow("one", List.of(B, A)));
+        assertThat(decide("one", new Heard(A, null), left, idle(C))).as("A may still have the metadata").isEqualTo(new Formation.Follow("one", List.of(B, A)));
         assertThat(decide("one", owner(A, "one"), left, idle(C))).isEqualTo(new Formation.Follow("one", List.of(A)));
     }
 
-    /** Three owners became one, A, while C was down; B was there. Then A's disk was lost. */
+    /** The owners were reduced from three to A alone while C was down and B was up. Then A lost its disk. */
     @Test
     void oneThatWasDownWhenItWasTakenOutStandsForNobodyOnceAnotherTellsOfItsSuccessors() {
         var wiped = new Heard(A, state("wiped", null, null, List.of()));
         var left = new Heard(B, applied(9, state("b", GROUP, "one", List.of(new OwnerState.Owner(new NodeId("a"), A.grpcAddress())))));
         var unaware = new Heard(C, applied(7, state("c", GROUP, "one", OWNERS)));
         assertThat(decide("one", wiped, left, unaware)).isInstanceOfSatisfying(
-                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("disks were lost", "metadata recover --from-cache"));
+                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("data was lost", "metadata recover --from-cache"));
         assertThat(decide(null, new Heard(A, applied(9, state("a", GROUP, "one", List.of(new OwnerState.Owner(new NodeId("a"), A.grpcAddress()))))), left, unaware)).isEqualTo(new Formation.Follow("one", List.of(A)));
-        assertThat(decide("one", wiped, unaware)).as("nobody tells").isEqualTo(new Formation.Follow("one", List.of(C)));
+        assertThat(decide("one", wiped, unaware)).as("no node reports the change").isEqualTo(new Formation.Follow("one", List.of(C)));
     }
 
     private static OwnerState applied(long position, OwnerState state) {
@@ -124,9 +124,9 @@ class FormationPolicyTest {
         assertThat(decide(null, idle(A), idle(B), idle(C), member(D, "one"))).isInstanceOfSatisfying(Formation.Refuse.class, refused -> assertThat(refused.reason())
                 .contains("cluster one", "[http://d:1]", "metadata recover --from-cache", "metadata_owners"));
         assertThat(decide(null, idle(A), member(B, "two"), idle(C), member(D, "one"))).isInstanceOfSatisfying(
-                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("one by [http://d:1]", "two by [http://b:1]", "--cluster-config"));
-        assertThat(decide(null, idle(A), new Heard(B, null), idle(C), member(D, "one"))).as("B may keep it").isEqualTo(new Formation.Wait(List.of(B)));
-        assertThat(decide(null, idle(A), owner(B, "one"), idle(C), member(D, "one"))).as("B does").isEqualTo(new Formation.Follow("one", List.of(B)));
+                Formation.Refuse.class, refused -> assertThat(refused.reason()).contains("one on [http://d:1]", "two on [http://b:1]", "--cluster-config"));
+        assertThat(decide(null, idle(A), new Heard(B, null), idle(C), member(D, "one"))).as("B may store the metadata").isEqualTo(new Formation.Wait(List.of(B)));
+        assertThat(decide(null, idle(A), owner(B, "one"), idle(C), member(D, "one"))).as("B stores the metadata").isEqualTo(new Formation.Follow("one", List.of(B)));
     }
 
     @Test

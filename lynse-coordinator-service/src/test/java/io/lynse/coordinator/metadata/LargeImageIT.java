@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thousand collections of 4,096 buckets. Sizes are held; times are printed, for whoever wants to know. */
+/** Tests an image with 1,000 collections of 4,096 buckets. Asserts sizes and only prints timings. */
 class LargeImageIT {
 
     private static final int COLLECTIONS = 1000;
@@ -47,10 +47,10 @@ class LargeImageIT {
         check("striped", striped());
     }
 
-    /** As no collection is today: buckets that moved one by one. */
+    /** Simulates buckets that were moved individually, which the product does not do yet. */
     @Test
     void isSmallEvenIfNoTableHasAnyOrder() throws Exception {
-        check("without order", shuffled(striped()));
+        check("shuffled", shuffled(striped()));
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.lynse.model.Deadline;
 import java.time.Duration;
 import java.util.List;
 
-/** Another authority, whose changes are seen here only after a while. What is proposed or confirmed here is seen at once. */
+/** Wraps an authority and delays its changes. The results of proposals and confirmed reads through this wrapper are visible immediately. */
 public final class LateAuthority implements MetadataAuthority {
 
     private static final Duration LOOK = Duration.ofMillis(100);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A {@link MetadataAuthority} that keeps its image in memory, and every command it was given. */
+/** An in-memory {@link MetadataAuthority} that records every proposed command. */
 public final class MemoryAuthority implements MetadataAuthority {
 
     private final List<Command> commands = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class MemoryAuthority implements MetadataAuthority {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // each change makes another image
+    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     public ClusterImage otherThan(ClusterImage known, Deadline deadline) {
         return await(now -> now != known, deadline);
     }
@@ -69,35 +69,35 @@ public final class MemoryAuthority implements MetadataAuthority {
             case Decision.Accepted(var records) -> {
                 for (MetadataRecord record : records) image = image.apply(record);
                 notifyAll();
-                if (forgetful) throw new LynseException(new LynseError.OutcomeUnknown("the answer was lost by the test"));
+                if (forgetful) throw new LynseException(new LynseError.OutcomeUnknown("simulated lost response"));
                 yield new Accepted(records, image);
             }
         };
     }
 
     private static LynseException silenced() {
-        return new LynseException(new LynseError.Unavailable("silenced by the test", Duration.ofSeconds(1)));
+        return new LynseException(new LynseError.Unavailable("simulated metadata outage", Duration.ofSeconds(1)));
     }
 
-    /** Unless it has another image by now than {@code before}. */
-    @SuppressWarnings("ReferenceEquality") // each change makes another image
+    /** Replaces the image if it is still {@code before}. */
+    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     synchronized void replace(ClusterImage before, ClusterImage next) {
         if (image != before) return;
         image = next;
         notifyAll();
     }
 
-    /** Decides on, but cannot be read any more. */
+    /** Makes confirmed reads fail. Proposals still work. */
     public synchronized void confirmNothing() {
         confirms = false;
     }
 
-    /** Whether nothing is decided from now on. */
+    /** Sets whether proposals fail without being applied. */
     public synchronized void silence(boolean on) {
         silent = on;
     }
 
-    /** Whether it decides, and nobody hears of it. */
+    /** Sets whether proposals are applied but then fail with an unknown outcome. */
     public synchronized void loseAnswers(boolean on) {
         forgetful = on;
     }

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A coordinator and owners of the metadata that tell what the test wants. */
+/** Tests the authority against scripted metadata owners. */
 class OwnersAuthorityTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -81,7 +81,7 @@ class OwnersAuthorityTest {
         }
     }
 
-    /** Their disks were put back to what they were some time ago. */
+    /** Simulates owners that were restored from an old backup. */
     @Test
     void ownersThatForgotWhatTheyDecidedAreNeitherFollowedNorAsked() throws IOException {
         ClusterImage known = FIRST.apply(SECOND).apply(THIRD);
@@ -93,7 +93,7 @@ class OwnersAuthorityTest {
             assertThat(authority.ownersHealth().rollback()).isNull();
             owner.tell(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(FIRST)).build());
             await().atMost(TIMEOUT).until(() -> authority.ownersHealth().rollback() != null);
-            assertThat(authority.ownersHealth().troubles()).anyMatch(trouble -> trouble.code() == ProblemCode.METADATA_ROLLED_BACK && trouble.message().contains("back at version 2, while version 3 is known here") && trouble.message().contains(MetadataRecovery.COMMAND));
+            assertThat(authority.ownersHealth().troubles()).anyMatch(trouble -> trouble.code() == ProblemCode.METADATA_ROLLED_BACK && trouble.message().contains("at version 2, but this coordinator has seen version 3") && trouble.message().contains(MetadataRecovery.COMMAND));
             for (ThrowingCallable request : List.<ThrowingCallable>of(
                     () -> authority.confirmed(Deadline.after(Duration.ofMinutes(1))),
                     () -> authority.propose(new Command.CreateDatabase("db"), Deadline.after(Duration.ofMinutes(1))))) {
@@ -106,7 +106,7 @@ class OwnersAuthorityTest {
         }
     }
 
-    /** A promotion waits for it, and gives up while nobody is known to lead. */
+    /** A promotion waits for the election, and fails if the coordinator notices the new leader too late. */
     @Test
     void ownersWithoutALeaderAreLookedAtOftenUntilTheyHaveOne() throws IOException {
         owner.looksWithoutLeader.set(Integer.MAX_VALUE);
@@ -122,7 +122,7 @@ class OwnersAuthorityTest {
         }
     }
 
-    /** Those known at the start were replaced one by one, and are gone. */
+    /** The initial owners were replaced one by one and have shut down. */
     @Test
     void ownersThatAreNodesAddedSinceTheStartAreFound() throws IOException {
         var added = new NodeAddress("added-since-the-start", 1);
@@ -144,7 +144,7 @@ class OwnersAuthorityTest {
         }
     }
 
-    /** A stopped process keeps its connections. Each may take its time, but not one after the other. */
+    /** A paused process keeps its connections open. The timeouts of the attempts must not add up. */
     @Test
     void ofOwnersThatHangTheSecondIsGivenWhatTheFirstLeft() throws IOException {
         var hanging = new Hanging();
@@ -164,7 +164,7 @@ class OwnersAuthorityTest {
 
     private static final class Hanging extends MetadataOwnerGrpc.MetadataOwnerImplBase {
 
-        final List<Long> given = new CopyOnWriteArrayList<>(); // milliseconds for each read
+        final List<Long> given = new CopyOnWriteArrayList<>(); // the timeout of each read, in milliseconds
 
         @Override
         public void watch(WatchRequest request, StreamObserver<WatchEvent> events) {}
@@ -178,7 +178,7 @@ class OwnersAuthorityTest {
         }
     }
 
-    /** Its log: the first image at 5, a database at 7 and another one at 9. */
+    /** A scripted owner. Its log has the first image at position 5, and a new database at each of 7 and 9. */
     private static final class Owner extends MetadataOwnerGrpc.MetadataOwnerImplBase {
 
         final List<Long> asked = new CopyOnWriteArrayList<>();
@@ -197,7 +197,7 @@ class OwnersAuthorityTest {
             told = event.getPosition();
         }
 
-        /** An owner that says nothing is taken for a lost one. */
+        /** Sends a heartbeat, because an idle watch times out. */
         synchronized void greet() {
             tell(WatchEvent.newBuilder().setPosition(told).build());
         }

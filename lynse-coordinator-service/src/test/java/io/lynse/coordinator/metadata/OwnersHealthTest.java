@@ -34,7 +34,7 @@ class OwnersHealthTest {
         assertThat(health.troubles()).isEmpty();
     }
 
-    /** New clusters warned that their owners had changed. */
+    /** A different order must not cause a warning that the owners changed. */
     @Test
     void ownersInAnotherOrderAreTheSame() {
         OwnersHealth health = health(List.of(A, B, C), owner(A, "b", 7), owner(B, "b", 7), owner(C, "b", 7));
@@ -56,7 +56,7 @@ class OwnersHealthTest {
         List<OwnersHealth.Owner> owners = health(List.of(A, B, C), silent(A), owner(B, "b", 7), owner(C, "b", 7)).owners();
         assertThat(new OwnersHealth(owners, null).inOrder()).containsExactly(B, C, A);
         assertThat(new OwnersHealth(owners, C).inOrder()).containsExactly(C, B, A);
-        assertThat(new OwnersHealth(owners, A).inOrder()).as("though it was followed").containsExactly(B, C, A);
+        assertThat(new OwnersHealth(owners, A).inOrder()).as("even though it was being followed").containsExactly(B, C, A);
     }
 
     @Test
@@ -64,20 +64,20 @@ class OwnersHealthTest {
         OwnersHealth health = health(List.of(A, B, C), owner(A, null, 7), silent(B), silent(C));
         assertThat(health.decides()).isFalse();
         assertThat(health.troubles()).anyMatch(problem -> problem.code() == ProblemCode.METADATA_NO_QUORUM && problem.message().contains("2 of 3"));
-        assertThat(health.undecided()).contains("http://a:1: it hears no leader", "http://b:1: b cannot be reached", "http://c:1", "go on", "2 of 3", "start those that are missing");
+        assertThat(health.undecided()).contains("http://a:1: the node has no Raft leader", "http://b:1: b cannot be reached", "http://c:1", "continue", "2 of 3", "start the missing owners");
     }
 
-    /** To start what runs already is no advice. */
+    /** The message must not advise starting nodes that are already running. */
     @Test
     void whereAMajorityIsWipedTheWayOutIsNamed() {
         OwnersHealth one = health(List.of(A, B, C), owner(A, null, 7), wiped(B), silent(C));
-        assertThat(one.undecided()).contains("start those that are missing").doesNotContain(MetadataRecovery.COMMAND);
+        assertThat(one.undecided()).contains("start the missing owners").doesNotContain(MetadataRecovery.COMMAND);
         OwnersHealth two = health(List.of(A, B, C), owner(A, null, 7), wiped(B), wiped(C));
-        assertThat(two.undecided()).contains("go on", "put a lost disk back", MetadataRecovery.COMMAND).doesNotContain("start those");
-        assertThat(health(List.of(A), wiped(A)).undecided()).as("the only one").contains(MetadataRecovery.COMMAND);
+        assertThat(two.undecided()).contains("continue", "restore a lost data directory", MetadataRecovery.COMMAND).doesNotContain("start the missing");
+        assertThat(health(List.of(A), wiped(A)).undecided()).as("the only owner").contains(MetadataRecovery.COMMAND);
     }
 
-    /** Their disks are there, at each other's address. */
+    /** Both data directories still exist, at each other's address. */
     @Test
     void exchangedDisksAreNotLost() {
         OwnerState b = Objects.requireNonNull(owner(B, null, 7).state());
@@ -107,7 +107,7 @@ class OwnersHealthTest {
     @Test
     void anotherDiskDoesNotCount() {
         OwnersHealth health = health(List.of(A, B, C), owner(A, "a", 7), owner(B, "a", 7), wiped(C));
-        assertThat(health.owners().getLast().error()).contains("another disk");
+        assertThat(health.owners().getLast().error()).contains("a different data directory");
         assertThat(health.healthy()).isEqualTo(2);
     }
 

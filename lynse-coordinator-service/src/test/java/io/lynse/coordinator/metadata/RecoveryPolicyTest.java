@@ -54,10 +54,10 @@ class RecoveryPolicyTest {
     void stopsWhereItHasSucceeded() {
         UUID group = decide(empty("a", 3), empty("b", 3)).group();
         assertThat(decide(new Word(state("a", group, "one"), new Member(new Epoch(3), 0)), empty("b", 3)).problems())
-                .singleElement().asString().contains(A + " keeps the metadata", "there already");
+                .singleElement().asString().contains(A + " already stores the metadata", "recovery is complete");
     }
 
-    /** What the first one left on a disk is no part of the second. */
+    /** Leftovers of the first recovery must not be mistaken for part of the second. */
     @Test
     void aSecondRecoveryOnTheSameNodesFormsAnotherGroup() {
         Map<NodeAddress, Word> words = Map.of(A, empty("a", 3), B, empty("b", 3));
@@ -68,42 +68,42 @@ class RecoveryPolicyTest {
 
     @Test
     void stopsWhileSomebodyMayStillHaveIt() {
-        assertThat(decide(empty("a", 3), new Word(null, null, "it refuses this key")).problems()).as("nobody is to empty it for that")
-                .contains(B + ": it refuses this key").noneMatch(problem -> problem.contains("an empty node"));
-        assertThat(decide(empty("a", 3), new Word(null, null)).problems()).anyMatch(problem -> problem.contains(B + " was not heard") && problem.contains("start an empty node at this address"));
+        assertThat(decide(empty("a", 3), new Word(null, null, "API key rejected")).problems()).as("must not advise replacing the node")
+                .contains(B + ": API key rejected").noneMatch(problem -> problem.contains("an empty node"));
+        assertThat(decide(empty("a", 3), new Word(null, null)).problems()).anyMatch(problem -> problem.contains(B + " did not respond") && problem.contains("start an empty node at this address"));
         assertThat(decide(empty("a", 3), new Word(state("b", new UUID(7, 7), "one"), new Member(new Epoch(3), 0))).problems())
-                .singleElement().asString().contains(B + " still keeps metadata, of cluster one");
+                .singleElement().asString().contains(B + " still stores the metadata of cluster one");
         assertThat(decide(new Word(state("a", new UUID(7, 7), null), new Member(new Epoch(3), 0)), empty("b", 3)).problems())
-                .singleElement().asString().contains(A + " still keeps metadata, of an unknown cluster");
+                .singleElement().asString().contains(A + " still stores the metadata of an unknown cluster");
     }
 
-    /** An owner that was taken out keeps what it had then. */
+    /** A removed owner keeps its old metadata on disk. */
     @Test
     void anOldCopyCountsOnlyWhileTheOwnersAfterItMayStillHaveTheMetadata() {
         var left = new OwnerState(new NodeId("b"), new UUID(7, 7), "one", RaftRole.FOLLOWER,
                 List.of(new OwnerState.Owner(new NodeId("lost"), A.grpcAddress())), null, 9, 9, 1, true, null);
         var former = new Word(left, new Member(new Epoch(3), 0));
         assertThat(decide(empty("a", 3), former).problems()).isEmpty();
-        assertThat(decide(new Word(null, new Member(new Epoch(3), 0)), former).problems()).anyMatch(problem -> problem.contains(B + " still keeps metadata"));
+        assertThat(decide(new Word(null, new Member(new Epoch(3), 0)), former).problems()).anyMatch(problem -> problem.contains(B + " still stores the metadata"));
     }
 
     @Test
     void stopsWhenTheCacheIsOlderThanAPromotion() {
-        assertThat(decide(empty("a", 3), empty("b", 4)).problems()).singleElement().asString().contains(B + " has seen epoch 4", "the cache has 3");
+        assertThat(decide(empty("a", 3), empty("b", 4)).problems()).singleElement().asString().contains(B + " has seen epoch 4", "the cache has epoch 3");
     }
 
-    /** Its rows would be deleted as those of a dropped collection. */
+    /** Otherwise that collection would be treated as dropped, and its rows deleted. */
     @Test
     void stopsWhenTheCacheIsOlderThanACollectionThatSomebodyHolds() {
         long next = CACHED.nextCollectionId();
         assertThat(decide(empty("a", 3), new Word(state("b", null, null), new Member(new Epoch(3), next - 1))).problems()).isEmpty();
         assertThat(decide(empty("a", 3), new Word(state("b", null, null), new Member(new Epoch(3), next))).problems())
-                .singleElement().asString().contains(B + " holds collection " + next);
+                .singleElement().asString().contains(B + " has collection " + next);
     }
 
     @Test
     void stopsWhenAMemberDoesNotSayWhatItHasSeen() {
-        assertThat(decide(empty("a", 3), new Word(state("b", null, null), null)).problems()).singleElement().asString().contains(B + " did not say");
+        assertThat(decide(empty("a", 3), new Word(state("b", null, null), null)).problems()).singleElement().asString().contains(B + " did not report its state");
     }
 
     @Test
@@ -114,7 +114,7 @@ class RecoveryPolicyTest {
         assertThat(recovered.metaEpoch()).isGreaterThan(CACHED.metaEpoch() + 100_000);
         assertThat(recovered.nextCollectionId()).isGreaterThan(CACHED.nextCollectionId() + 100_000);
         assertThat(recovered.lease().epoch().value()).isGreaterThan(100_000);
-        assertThat(CACHED.recovered().lease()).as("one that nobody ever took").isEqualTo(LeaseImage.NONE);
+        assertThat(CACHED.recovered().lease()).as("a lease that was never acquired stays unset").isEqualTo(LeaseImage.NONE);
         ShardGroupImage group = recovered.group(new ShardGroupId("sg0"));
         assertThat(group.epoch()).isEqualTo(new Epoch(3));
         assertThat(group.version()).isGreaterThan(100_000);

@@ -60,11 +60,11 @@ class StateDocumentTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "bucket_groups  | []             | expected at least one bucket",
-        "bucket_groups  | [\"sg9\"]      | no shard group 'sg9'",
+        "bucket_groups  | [\"sg9\"]      | unknown shard group 'sg9'",
         "bucket_count   | 0              | expected at least one bucket",
         "bucket_numbers | \"###\"        | expected base64",
         "bucket_numbers | \"AAA=\"       | expected two bytes for each of 4 buckets, got 2",
-        "bucket_numbers | \"AAAAAAAAAAk=\" | there is no group 9",
+        "bucket_numbers | \"AAAAAAAAAAk=\" | invalid group index 9",
     })
     void namesTheShortTableThatIsDamaged(String key, String value, String message) {
         ObjectNode tree = compact(IMAGE);
@@ -115,8 +115,8 @@ class StateDocumentTest {
 
     static final List<Arguments> WRONG = List.of(
             arguments("a foreign file", "{\"hello\": 1}", "format: expected \"lynsedb-cluster-state\", got null"),
-            arguments("another release's", "{\"format\": \"lynsedb-cluster-state\", \"version\": 2}", "version: expected 1, got 2: written by another release"),
-            arguments("no document", "[1]", "expected an object {...}, got [1]"));
+            arguments("a file from another release", "{\"format\": \"lynsedb-cluster-state\", \"version\": 2}", "version: expected 1, got 2: the file was written by another release"),
+            arguments("not an object", "[1]", "expected an object {...}, got [1]"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("WRONG")
@@ -125,17 +125,17 @@ class StateDocumentTest {
     }
 
     static final List<Arguments> DAMAGE = List.of(
-            arguments("/shard_groups/0/primary", "\"nonsense\"", "shard_groups[0].primary: 'nonsense' is no address"),
+            arguments("/shard_groups/0/primary", "\"nonsense\"", "shard_groups[0].primary: 'nonsense' is not a valid node address"),
             arguments("/shard_groups/0/primary_epoch", "\"7\"", "shard_groups[0].primary_epoch: expected a whole number"),
             arguments("/shard_groups/0/replicas/0/state", "\"new\"", "shard_groups[0].replicas[0].state: expected active, stale, syncing or async, got 'new'"),
-            arguments("/shard_groups/1/name", "\"sg0\"", "shard_groups[1]: a second shard group sg0"),
-            arguments("/collections/docs~1articles/bucket_to_group", "[\"sg9\"]", "collections.docs/articles.bucket_to_group[0]: no shard group 'sg9'"),
-            arguments("/collections/docs~1articles/index_mode", "\"FAST\"", "collections.docs/articles.index_mode: no index mode: 'FAST'"),
+            arguments("/shard_groups/1/name", "\"sg0\"", "shard_groups[1]: duplicate shard group sg0"),
+            arguments("/collections/docs~1articles/bucket_to_group", "[\"sg9\"]", "collections.docs/articles.bucket_to_group[0]: unknown shard group 'sg9'"),
+            arguments("/collections/docs~1articles/index_mode", "\"FAST\"", "collections.docs/articles.index_mode: unknown index mode 'FAST'"),
             arguments("/collections/docs~1articles/dtypes", "\"int8\"", "collections.docs/articles.dtypes: expected float32 or float16"),
             arguments("/cluster_id", "null", "cluster_id: is missing"));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("DAMAGE")
+    @FieldSource("INVALID_VALUES")
     void namesTheKeyThatIsDamaged(String pointer, String value, String message) {
         ObjectNode tree = tree();
         int slash = pointer.lastIndexOf('/');

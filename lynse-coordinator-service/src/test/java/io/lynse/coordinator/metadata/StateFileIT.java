@@ -71,10 +71,10 @@ class StateFileIT {
     }
 
     static final List<Arguments> UNUSABLE = List.of(
-            arguments("a torn file", "{\"format\": \"lynsedb-cluster-state\", \"version\": 1, \"coll", "line 1: not JSON"),
+            arguments("a truncated file", "{\"format\": \"lynsedb-cluster-state\", \"version\": 1, \"coll", "line 1: not JSON"),
             arguments("an empty file", "", "expected an object"),
             arguments("a foreign file", "{\"name\": \"sg0\"}", "format: expected \"lynsedb-cluster-state\""),
-            arguments("binary rubbish", "\u0000\u0001\u0002", "not JSON"));
+            arguments("binary data", "\u0000\u0001\u0002", "not JSON"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("UNUSABLE")
@@ -113,11 +113,11 @@ class StateFileIT {
         Path copy = folder.resolve("copy.json");
         Files.copy(lock, folder.resolve("copy.json.lock"));
         try (var state = StateFile.open(copy)) {
-            assertThat(state.takenBy("copy")).as("the one that is named may live").isEmpty();
+            assertThat(state.takenBy("copy")).as("the holder of a copied lock file may still be running").isEmpty();
         }
-        Files.writeString(lock, Files.readString(lock).replaceAll("[0-9a-f-]{36}", "another start of the machine"));
+        Files.writeString(lock, Files.readString(lock).replaceAll("[0-9a-f-]{36}", "another boot id"));
         try (var state = StateFile.open(file)) {
-            assertThat(state.takenBy("fourth")).as("on which machine?").isEmpty();
+            assertThat(state.takenBy("fourth")).as("the holder may have run on another machine").isEmpty();
         }
     }
 

@@ -27,7 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Two groups, each of a primary and an active replica. */
+/** Uses two groups, each with a primary and an in-sync replica. */
 class ActiveMinimumIT {
 
     private static final String FIRST = "http://127.0.0.1:19001";
@@ -68,10 +68,10 @@ class ActiveMinimumIT {
         assertThat(minimum.change(1, soon())).isEqualTo(new ActiveMinimum.Changed(1, List.of(FIRST)));
         ClusterImage changed = authority.image();
         assertThat(minimum.change(1, soon()).unconfirmed()).containsExactly(FIRST);
-        assertThat(authority.image()).as("asked again it changes nothing").isEqualTo(changed);
+        assertThat(authority.image()).as("repeating the command changes nothing").isEqualTo(changed);
     }
 
-    /** They died while nothing was written, so the metadata still calls them active. */
+    /** The members died while the groups were idle, so the metadata still lists them as in sync. */
     @Test
     void moreAreNotAskedForWhereWritesWouldWaitForMembersThatAreAway() {
         ClusterImage before = authority.image();
@@ -97,8 +97,8 @@ class ActiveMinimumIT {
     @Test
     void whatIsRefusedChangesNothingAndIsShownToNobody() {
         ClusterImage before = authority.image();
-        assertThatThrownBy(() -> minimum.change(3, soon())).isInstanceOf(LynseException.class).hasMessageContaining("could never take a write");
-        leadership.set(new LeaseEpoch(7)); // not the one that the metadata knows
+        assertThatThrownBy(() -> minimum.change(3, soon())).isInstanceOf(LynseException.class).hasMessageContaining("could never accept a write");
+        leadership.set(new LeaseEpoch(7)); // differs from the lease epoch in the metadata
         assertThatThrownBy(() -> minimum.change(2, soon())).isInstanceOf(LynseException.class).hasMessageContaining("no active coordinator leader");
         assertThat(authority.image()).isEqualTo(before);
         assertThat(first.minActiveMembers()).isZero();

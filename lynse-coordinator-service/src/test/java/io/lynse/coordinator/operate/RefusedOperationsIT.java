@@ -31,7 +31,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What would harm a group of a primary, an active and a stale replica. Each is refused before anything is changed. */
+/** Tests that unsafe commands are rejected without changing anything. The group has a primary, an in-sync replica and a stale replica. */
 class RefusedOperationsIT {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
@@ -68,24 +68,24 @@ class RefusedOperationsIT {
     /** The replica may be the only one that can take over. */
     @Test
     void aCopyIsNotThrownAwayWhileNoPrimaryLeads() {
-        assertConflict(() -> members().rebuild(SG0, ACTIVE, soon()), "does not lead shard group sg0 now");
+        assertConflict(() -> members().rebuild(SG0, ACTIVE, soon()), "is not serving as the primary of shard group sg0");
     }
 
-    /** The replica may be the only one that has what the primary lacks. */
+    /** The replica may be the only member with the data that the primary lacks. */
     @Test
     void aCopyIsNotThrownAwayWhileThePrimarysIsDamaged() {
         show(PRIMARY);
         show(ACTIVE);
         primary.copy(CopyState.DAMAGED);
-        assertConflict(() -> members().rebuild(SG0, ACTIVE, soon()), "cannot give its files");
+        assertConflict(() -> members().rebuild(SG0, ACTIVE, soon()), "has no intact data to rebuild from");
     }
 
     @Test
     void aCopyIsNotThrownAwayWhereItsNodeWouldNotHearOfIt() {
         show(PRIMARY);
-        assertRefused(() -> members().rebuild(SG0, ACTIVE, soon()), LynseError.Unavailable.class, "does not follow shard group sg0 in its newest epoch now");
+        assertRefused(() -> members().rebuild(SG0, ACTIVE, soon()), LynseError.Unavailable.class, "has not joined the current epoch of shard group sg0");
         active.stop();
-        assertRefused(() -> members().rebuild(SG0, ACTIVE, soon()), LynseError.Unavailable.class, "does not answer: ");
+        assertRefused(() -> members().rebuild(SG0, ACTIVE, soon()), LynseError.Unavailable.class, "does not respond: ");
     }
 
     @Test
@@ -98,12 +98,12 @@ class RefusedOperationsIT {
         assertConflict(() -> members().remove(SG0, ACTIVE, soon()), "min_active_members is 2");
     }
 
-    /** Nobody could take over any more, and whoever switches the node off then has nothing left. */
+    /** Otherwise no member could take over, and shutting down the removed node would leave the group with none. */
     @Test
     void noReplicaIsTakenFromAGroupWhosePrimaryIsSilent() {
         primary.stop();
-        assertConflict(() -> members().remove(SG0, ACTIVE, soon()), "depend on active members that do not answer (" + PRIMARY.uri());
-        assertConflict(() -> members().markStale(SG0, ACTIVE, soon()), "do not answer");
+        assertConflict(() -> members().remove(SG0, ACTIVE, soon()), "depend on in-sync members that do not respond (" + PRIMARY.uri());
+        assertConflict(() -> members().markStale(SG0, ACTIVE, soon()), "do not respond");
     }
 
     @Test
@@ -111,16 +111,16 @@ class RefusedOperationsIT {
         var switchovers = new PlannedSwitchover(
                 authority, leadership, shards, new Switchover(authority, shards, new Promotions(), "http://c:7637"), Duration.ofSeconds(3));
         assertConflict(() -> switchovers.run(SG0, STALE, soon()), "it may lack acknowledged writes");
-        assertRefused(() -> switchovers.run(SG0, PRIMARY, soon()), LynseError.Unavailable.class, "does not lead now");
+        assertRefused(() -> switchovers.run(SG0, PRIMARY, soon()), LynseError.Unavailable.class, "but is not serving");
     }
 
     @Test
     void anotherNodeIsNotTakenForOneThatMoved() {
         var moved = new MovedMembers(authority, new LedCommands(authority, leadership), shards, new Promotions());
-        assertConflict(() -> moved.move(SG0, STALE, ELSEWHERE, soon()), "still answers there: stop it first");
+        assertConflict(() -> moved.move(SG0, STALE, ELSEWHERE, soon()), "still responds at its old address: stop it first");
         stale.stop();
-        assertConflict(() -> moved.move(SG0, STALE, ELSEWHERE, soon()), "node node-4 answers at " + ELSEWHERE + ", which is not");
-        assertRefused(() -> moved.move(SG0, ELSEWHERE, STALE, soon()), LynseError.InvalidArgument.class, "is no member");
+        assertConflict(() -> moved.move(SG0, STALE, ELSEWHERE, soon()), "node node-4 responds at " + ELSEWHERE + ", but is not");
+        assertRefused(() -> moved.move(SG0, ELSEWHERE, STALE, soon()), LynseError.InvalidArgument.class, "is not a member");
     }
 
     @Test

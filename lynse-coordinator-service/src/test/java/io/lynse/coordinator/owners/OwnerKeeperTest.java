@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An operator's change while the keeper itself is at work: a node keeps it waiting. */
+/** Tests an operator's change while the controller holds its lock, blocked on a slow node. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OwnerKeeperTest {
 
@@ -56,7 +56,7 @@ class OwnerKeeperTest {
 
     @Test
     void aChangeWaitsNoLongerThanItsDeadline() {
-        refused(Deadline.after(Duration.ofMillis(50)), "another change of the metadata's owners is being made");
+        refused(Deadline.after(Duration.ofMillis(50)), "another change of the metadata owners is in progress");
     }
 
     @Test
@@ -81,6 +81,6 @@ class OwnerKeeperTest {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
-        throw new LynseException(new LynseError.Unavailable("silent", Duration.ofSeconds(1)));
+        throw new LynseException(new LynseError.Unavailable("no response", Duration.ofSeconds(1)));
     }
 }

@@ -24,33 +24,33 @@ class OwnerRepairTest {
     private static final UUID GROUP = new UUID(1, 1);
     private static final UUID OTHER = new UUID(2, 2);
 
-    // Owners are written node@address; a node that was met: node@address, then + it keeps the group, - it keeps nothing, ! Raft ended, ? another group.
+    // An owner is written as node@address. A responding node has a suffix: + stores the group's metadata, - stores none, ! Raft has stopped, ? belongs to another group.
     static final List<Arguments> TABLE = List.of(
-            arguments("all are well", "a@1 b@2 c@3", "a@1+ b@2+ c@3+", "", "", null, ""),
-            arguments("one is silent: it stays, and catches up when it is back", "a@1 b@2 c@3", "a@1+ b@2+", "", "", ProblemCode.OWNER_UNRESPONSIVE, ""),
+            arguments("all owners are healthy", "a@1 b@2 c@3", "a@1+ b@2+ c@3+", "", "", null, ""),
+            arguments("an unresponsive owner is not replaced", "a@1 b@2 c@3", "a@1+ b@2+", "", "", ProblemCode.OWNER_UNRESPONSIVE, ""),
             arguments("a wiped disk is replaced", "a@1 b@2 c@3", "a@1+ b@2+ x@3-", "a@1 b@2 x@3", "x@3", ProblemCode.OWNER_DATA_LOST, ""),
-            arguments("a replacement that got stuck goes on", "a@1 b@2 c@3", "a@1+ b@2+ x@3+", "a@1 b@2 x@3", "", ProblemCode.OWNER_DATA_LOST, ""),
-            arguments("two wiped of three: no majority is left", "a@1 b@2 c@3", "a@1+ x@2- y@3-", "", "", ProblemCode.METADATA_NO_QUORUM, ""),
-            arguments("and the way out is named", "a@1 b@2 c@3", "a@1+ x@2- c@3-", "", "", ProblemCode.METADATA_NO_QUORUM, "--from-cache"),
-            arguments("two wiped of five: one after the other", "a@1 b@2 c@3 d@4 e@5", "a@1+ b@2+ c@3+ x@4- y@5-", "a@1 b@2 c@3 e@5 x@4", "x@4", ProblemCode.OWNER_DATA_LOST, ""),
-            arguments("a wiped one while another is silent", "a@1 b@2 c@3", "a@1+ x@2-", "", "", ProblemCode.METADATA_NO_QUORUM, ""),
-            arguments("its copy is lost and its id is not: it leaves first", "a@1 b@2 c@3", "a@1+ b@2+ c@3-", "a@1 b@2", "", ProblemCode.OWNER_DATA_LOST, ""),
-            arguments("and comes again", "a@1 b@2", "a@1+ b@2+ c@3-", "a@1 b@2 c@3", "c@3", ProblemCode.OWNER_MISSING, ""),
-            arguments("with two, a node that belongs elsewhere is no candidate", "a@1 b@2", "a@1+ b@2+ c@3?", "", "", ProblemCode.OWNER_MISSING, ""),
-            arguments("with two, one that was told of the group already", "a@1 b@2", "a@1+ b@2+ c@3+", "a@1 b@2 c@3", "", ProblemCode.OWNER_MISSING, ""),
-            arguments("with two, an owner that has left before comes again", "a@1 b@2", "a@1+ b@2+ c@3!", "a@1 b@2 c@3", "c@3", ProblemCode.OWNER_MISSING, ""),
-            arguments("with four, too: a fifth has left", "a@1 b@2 d@4 e@5", "a@1+ b@2+ c@3- d@4+ e@5+", "a@1 b@2 c@3 d@4 e@5", "c@3", ProblemCode.OWNER_MISSING, ""),
-            arguments("with four of which two are silent nothing can be done", "a@1 b@2 d@4 e@5", "a@1+ b@2+ c@3-", "", "", ProblemCode.METADATA_NO_QUORUM, ""),
-            arguments("with three nobody else is taken in", "a@1 b@2 c@3", "a@1+ b@2+ c@3+ d@4-", "", "", null, ""),
-            arguments("a disk that was exchanged with that of a node that is no owner", "a@1 b@2 c@3", "a@1+ b@2+ d@3- c@4+", "a@1 b@2 c@4", "", ProblemCode.OWNER_MOVED, "host:4"),
+            arguments("an interrupted replacement is resumed", "a@1 b@2 c@3", "a@1+ b@2+ x@3+", "a@1 b@2 x@3", "", ProblemCode.OWNER_DATA_LOST, ""),
+            arguments("two of three are wiped: no quorum", "a@1 b@2 c@3", "a@1+ x@2- y@3-", "", "", ProblemCode.METADATA_NO_QUORUM, ""),
+            arguments("a lost quorum is reported with its remedy", "a@1 b@2 c@3", "a@1+ x@2- c@3-", "", "", ProblemCode.METADATA_NO_QUORUM, "--from-cache"),
+            arguments("two of five are wiped: replaced one at a time", "a@1 b@2 c@3 d@4 e@5", "a@1+ b@2+ c@3+ x@4- y@5-", "a@1 b@2 c@3 e@5 x@4", "x@4", ProblemCode.OWNER_DATA_LOST, ""),
+            arguments("one is wiped and another is unresponsive", "a@1 b@2 c@3", "a@1+ x@2-", "", "", ProblemCode.METADATA_NO_QUORUM, ""),
+            arguments("an owner that lost its metadata but kept its id is removed first", "a@1 b@2 c@3", "a@1+ b@2+ c@3-", "a@1 b@2", "", ProblemCode.OWNER_DATA_LOST, ""),
+            arguments("the removed owner is added again", "a@1 b@2", "a@1+ b@2+ c@3-", "a@1 b@2 c@3", "c@3", ProblemCode.OWNER_MISSING, ""),
+            arguments("two owners: a node of another group is not a candidate", "a@1 b@2", "a@1+ b@2+ c@3?", "", "", ProblemCode.OWNER_MISSING, ""),
+            arguments("two owners: the candidate has already joined", "a@1 b@2", "a@1+ b@2+ c@3+", "a@1 b@2 c@3", "", ProblemCode.OWNER_MISSING, ""),
+            arguments("two owners: a former owner joins again", "a@1 b@2", "a@1+ b@2+ c@3!", "a@1 b@2 c@3", "c@3", ProblemCode.OWNER_MISSING, ""),
+            arguments("four owners: a fifth is added", "a@1 b@2 d@4 e@5", "a@1+ b@2+ c@3- d@4+ e@5+", "a@1 b@2 c@3 d@4 e@5", "c@3", ProblemCode.OWNER_MISSING, ""),
+            arguments("four owners, two unresponsive: no repair is possible", "a@1 b@2 d@4 e@5", "a@1+ b@2+ c@3-", "", "", ProblemCode.METADATA_NO_QUORUM, ""),
+            arguments("three healthy owners: none is added", "a@1 b@2 c@3", "a@1+ b@2+ c@3+ d@4-", "", "", null, ""),
+            arguments("an owner's disk was swapped with that of a non-owner", "a@1 b@2 c@3", "a@1+ b@2+ d@3- c@4+", "a@1 b@2 c@4", "", ProblemCode.OWNER_MOVED, "host:4"),
             arguments("a copied disk", "a@1 b@2 c@3", "a@1+ b@2+ b@3+", "", "", ProblemCode.OWNER_MISMATCH, "copied data directory"),
-            arguments("owners that exchanged their addresses", "a@1 b@2 c@3 d@4 e@5", "b@1+ a@2+ c@3+ d@4+ e@5+", "", "", ProblemCode.OWNER_MISMATCH, "exchanged their addresses"),
-            arguments("a node of another group", "a@1 b@2 c@3", "a@1+ b@2+ x@3?", "", "", ProblemCode.OWNER_MISMATCH, "another group"),
-            arguments("Raft ended there", "a@1 b@2 c@3", "a@1+ b@2+ c@3!", "", "", ProblemCode.OWNER_STOPPED, ""),
-            arguments("the single owner was wiped: nothing is formed anew", "a@1", "x@1-", "", "", ProblemCode.OWNER_DATA_LOST, "metadata recover --from-cache"),
-            arguments("the single owner lost its copy", "a@1", "a@1- b@2-", "", "", ProblemCode.OWNER_DATA_LOST, "metadata recover --from-cache"),
-            arguments("the single owner is silent", "a@1", "b@2-", "", "", ProblemCode.OWNER_UNRESPONSIVE, ""),
-            arguments("the single owner is well", "a@1", "a@1+ b@2-", "", "", null, ""));
+            arguments("two owners swapped addresses", "a@1 b@2 c@3 d@4 e@5", "b@1+ a@2+ c@3+ d@4+ e@5+", "", "", ProblemCode.OWNER_MISMATCH, "swapped addresses"),
+            arguments("a node of another group", "a@1 b@2 c@3", "a@1+ b@2+ x@3?", "", "", ProblemCode.OWNER_MISMATCH, "another Raft group"),
+            arguments("Raft has stopped on an owner", "a@1 b@2 c@3", "a@1+ b@2+ c@3!", "", "", ProblemCode.OWNER_STOPPED, ""),
+            arguments("the only owner is wiped: no automatic recovery", "a@1", "x@1-", "", "", ProblemCode.OWNER_DATA_LOST, "metadata recover --from-cache"),
+            arguments("the only owner lost its metadata", "a@1", "a@1- b@2-", "", "", ProblemCode.OWNER_DATA_LOST, "metadata recover --from-cache"),
+            arguments("the only owner is unresponsive", "a@1", "b@2-", "", "", ProblemCode.OWNER_UNRESPONSIVE, ""),
+            arguments("the only owner is healthy", "a@1", "a@1+ b@2-", "", "", null, ""));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

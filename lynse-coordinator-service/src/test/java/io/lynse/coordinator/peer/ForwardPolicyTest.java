@@ -23,15 +23,15 @@ class ForwardPolicyTest {
     private static final Decision REFUSED = new Decision.Refused(ForwardPolicy.CANNOT_PROXY);
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the leader does it", true, leader(SELF, true), false, HERE),
-            arguments("also what was sent on to it", true, leader(SELF, true), true, HERE),
-            arguments("a standby sends it on", false, OTHER, false, new Decision.ToLeader("http://c2:7637")),
-            arguments("once", false, OTHER, true, REFUSED),
-            arguments("never to itself: two coordinators under one address", false, leader(SELF, false), false, REFUSED),
-            arguments("nor by its own lease that has run out", false, leader(SELF, true), false, NO_LEADER),
-            arguments("where nobody leads", false, null, false, NO_LEADER),
-            arguments("nor does one who was sent it wait for somebody to lead", false, null, true, REFUSED),
-            arguments("a leader that has not said where it is", false, leader("", false), false, NO_LEADER));
+            arguments("the leader handles the request", true, leader(SELF, true), false, HERE),
+            arguments("the leader handles a forwarded request", true, leader(SELF, true), true, HERE),
+            arguments("a standby forwards the request", false, OTHER, false, new Decision.ToLeader("http://c2:7637")),
+            arguments("a request is not forwarded twice", false, OTHER, true, REFUSED),
+            arguments("a request is not forwarded to this coordinator's own address", false, leader(SELF, false), false, REFUSED),
+            arguments("this coordinator's own lease has expired", false, leader(SELF, true), false, NO_LEADER),
+            arguments("there is no leader", false, null, false, NO_LEADER),
+            arguments("a forwarded request does not wait for a leader", false, null, true, REFUSED),
+            arguments("the leader has not announced its address", false, leader("", false), false, NO_LEADER));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

@@ -53,7 +53,7 @@ class PeerJsonTest {
                 refused -> assertThat(refused.error()).isInstanceOfSatisfying(LynseError.InvalidArgument.class, wrong -> assertThat(wrong.field()).isEqualTo(field)));
     }
 
-    /** They are of one coordinator's own watch. */
+    /** Such events are local to one coordinator's monitor. */
     @Test
     void noOtherEventIsTold() {
         assertThatThrownBy(() -> PeerJson.bytes(new Message.ForWatch(SG0, new Event.Settled()))).isInstanceOf(IllegalArgumentException.class);

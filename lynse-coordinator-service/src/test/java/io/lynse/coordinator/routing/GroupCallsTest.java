@@ -40,7 +40,7 @@ class GroupCallsTest {
     private static final Duration LONG = Duration.ofSeconds(120);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** Nothing pauses it any more, so it would call the node as fast as it can. */
+    /** An interrupted thread cannot back off, so it would retry in a tight loop. */
     @Test
     void anInterruptedCallerDoesNotAskAgain() {
         var attempts = new AtomicInteger();
@@ -48,7 +48,7 @@ class GroupCallsTest {
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(LONG), (node, fence, deadline) -> {
                 attempts.incrementAndGet();
-                throw new LynseException(new LynseError.Unavailable("away", PATIENCE));
+                throw new LynseException(new LynseError.Unavailable("unavailable", PATIENCE));
             })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
             assertThat(Thread.interrupted()).isTrue();
             assertThat(attempts).hasValue(1);
@@ -57,21 +57,21 @@ class GroupCallsTest {
         }
     }
 
-    /** The group may have forgotten the first one by then, and would do it twice. */
+    /** Otherwise the first attempt could have left the deduplication table, and the write would be applied twice. */
     @Test
     void aWriteThatMayHaveBeenTakenSaysSoWhenItComesAgain() {
         var before = new Lsn(41);
         assertThat(known(before)).containsExactly(null, null, before);
-        assertThat(known(Lsn.NONE)).as("as if everything could have been forgotten, where no member was heard yet").containsOnlyNulls();
+        assertThat(known(Lsn.NONE)).as("no LSN is sent if no member has reported one").containsOnlyNulls();
     }
 
-    /** What three attempts tell, of which the second one may have been taken. */
+    /** Returns the LSN in the fence of each of three attempts. The second attempt has an unknown outcome. */
     private static List<@Nullable Lsn> known(Lsn committed) {
         var known = new ArrayList<@Nullable Lsn>();
         try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards, new KnownNodes(committed))) {
             calls.write(SG0, PATIENCE, Deadline.after(LONG), (node, fence, deadline) -> {
                 known.add(fence.since());
-                if (known.size() == 1) throw new LynseException(new LynseError.Unavailable("away", PATIENCE));
+                if (known.size() == 1) throw new LynseException(new LynseError.Unavailable("unavailable", PATIENCE));
                 if (known.size() == 2) throw new LynseException(new LynseError.OutcomeUnknown("the connection broke"));
                 return new EntryOutcome.Done<>(true);
             });
@@ -79,29 +79,29 @@ class GroupCallsTest {
         return known;
     }
 
-    /** A last attempt without time would say that the write may have been done. */
+    /** A final attempt with no time left would turn the rejection into an unknown outcome. */
     @Test
     @Tag("long") // fails if the JVM pauses for 100 ms just before an attempt
     void aWriteThatWasRefusedUntilItsDeadlineIsRefused() {
-        var error = new LynseError.Unavailable("away", PATIENCE);
+        var error = new LynseError.Unavailable("unavailable", PATIENCE);
         try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
             assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(PATIENCE.dividedBy(4)), (node, fence, deadline) -> {
-                throw new LynseException(deadline.passed() ? new LynseError.OutcomeUnknown("no answer in time") : error);
+                throw new LynseException(deadline.passed() ? new LynseError.OutcomeUnknown("timed out") : error);
             })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
         }
     }
 
-    /** As when its turn came too late. */
+    /** Simulates a request that was queued until its deadline. */
     @Test
     void aWriteWhoseTimeIsOverIsNotSent() {
         try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
             assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(Duration.ZERO), (_, _, _) -> {
-                throw new LynseException(new LynseError.OutcomeUnknown("no answer in time"));
+                throw new LynseException(new LynseError.OutcomeUnknown("timed out"));
             })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
         }
     }
 
-    /** A process that hangs keeps its connections: only the metadata tells that another one leads. */
+    /** A hung process keeps its connections open, so only the metadata shows that the primary has changed. */
     @Test
     void aCallOfAPrimaryThatHangsIsGivenUpWhenAnotherOneLeadsAndGoesThere() {
         var primary = new MemberImage("http://127.0.0.1:19998", new NodeId("hanging"));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who is asked for a read, in which order, and what the caller is told. The nodes are played by the test. */
+/** Tests which members a read tries, in which order, and what the caller gets. The nodes are simulated. */
 class GroupReadsTest {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
@@ -56,13 +56,13 @@ class GroupReadsTest {
         shards.close();
     }
 
-    /** Makes the metadata count as unavailable if it does not answer within {@link #SHORT}. */
+    /** Makes the metadata count as unavailable if it does not respond within {@link #SHORT}. */
     private void useShortMetadataTimeout() {
         calls.close();
         calls = new GroupCalls(authority, shards, known, new Patience(SHORT, SHORT, LONG, LONG));
     }
 
-    /** How a node answers. */
+    /** A simulated node. */
     private interface Node {
         String answer(ReadFence fence);
     }
@@ -91,7 +91,7 @@ class GroupReadsTest {
     @Test
     void anotherMemberIsAskedBeforeAnErrorIsTold() {
         assertThat(read(Reading.usual(), _ -> fails(AWAY), _ -> "b")).isEqualTo("b");
-        assertThat(read(Reading.usual(), _ -> fails(new LynseError.Internal("a file is damaged")), _ -> "b")).isEqualTo("b");
+        assertThat(read(Reading.usual(), _ -> fails(new LynseError.Internal("a file is corrupt")), _ -> "b")).isEqualTo("b");
         assertThat(calls.readCounts().byReplica()).isEqualTo(2);
         assertThat(calls.readCounts().retries()).isEqualTo(2);
         LynseError busy = new LynseError.Overloaded("too many", Duration.ofSeconds(1));
@@ -107,7 +107,7 @@ class GroupReadsTest {
 
     @Test
     void whoIsSilentIsAskedLast() {
-        known.silent().add(A.uri());
+        known.unresponsive().add(A.uri());
         assertThat(read(Reading.usual(), _ -> "a", _ -> "b")).isEqualTo("b");
     }
 
@@ -133,7 +133,7 @@ class GroupReadsTest {
         assertThat(strong.unconfirmed()).isEmpty();
     }
 
-    /** The old primary is stale now, and the patience for a group that nobody can lead is long over. */
+    /** The old primary is now stale, and the timeout for a group without replicas has long passed. */
     @Test
     void whoWasPromotedMeanwhileIsWaitedForThoughItIsTheOnlyOneLeft() {
         long begun = System.nanoTime();
@@ -147,7 +147,7 @@ class GroupReadsTest {
         assertThat(read(Reading.usual(), hanging, promoted)).isEqualTo("b");
     }
 
-    /** It may hang, and its next probe is due much later. */
+    /** The node may be hung, and its next regular probe is much later. */
     @Test
     void aNodeThatKeepsARequestWaitingIsLookedAt() {
         Node slow = _ -> {
@@ -165,12 +165,12 @@ class GroupReadsTest {
         Reading reading = Reading.usual();
         Node follower = fence -> fence.confirmation() == Confirmation.NONE ? "b" : fails(AWAY);
         assertThat(read(reading, _ -> fails(AWAY), follower)).isEqualTo("b");
-        assertThat(reading.unconfirmed().orElseThrow()).startsWith("shard group sg0: the metadata has not answered for ");
+        assertThat(reading.unconfirmed().orElseThrow()).startsWith("shard group sg0: the metadata owners have not responded for ");
         assertThat(calls.readCounts().unconfirmedAnswers()).isEqualTo(1);
     }
 
     @Test
-    @Tag("long") // fails if the metadata takes more than 300 ms to answer
+    @Tag("long") // fails if the metadata takes more than 300 ms to respond
     void whileTheMetadataAnswersNobodyIsAskedForLess() {
         useShortMetadataTimeout();
         long begun = System.nanoTime();

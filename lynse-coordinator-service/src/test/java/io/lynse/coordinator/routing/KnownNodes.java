@@ -5,8 +5,14 @@ import io.lynse.model.ShardGroupId;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Suspicions as a test has them. @param silent addresses of nodes @param suspected those that requests complained of @param committed of every group */
-record KnownNodes(Set<String> silent, Set<String> suspected, Lsn committed) implements Suspicions {
+/**
+ * A fake {@link Suspicions} that the test controls.
+ *
+ * @param unresponsive the addresses of the unresponsive nodes
+ * @param suspected the addresses that requests have reported
+ * @param committed the committed LSN of every group
+ */
+record KnownNodes(Set<String> unresponsive, Set<String> suspected, Lsn committed) implements Suspicions {
 
     KnownNodes() {
         this(Lsn.NONE);
@@ -26,7 +32,7 @@ record KnownNodes(Set<String> silent, Set<String> suspected, Lsn committed) impl
 
     @Override
     public boolean silent(String uri) {
-        return silent.contains(uri);
+        return unresponsive.contains(uri);
     }
 
     @Override

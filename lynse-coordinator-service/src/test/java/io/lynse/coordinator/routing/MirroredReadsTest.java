@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The nodes are played by the test, and what else runs beside the request runs at once. */
+/** The nodes are simulated, and background tasks run on the calling thread. */
 class MirroredReadsTest {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
@@ -62,7 +62,7 @@ class MirroredReadsTest {
 
     @Test
     void aReplicaThatMayTakeOverAnswersNowAndThen() {
-        for (int i = 0; i < 1000; i++) { // one each millisecond
+        for (int i = 0; i < 1000; i++) { // one per millisecond
             offer();
             now.addAndGet(Duration.ofMillis(1).toNanos());
         }
@@ -113,7 +113,7 @@ class MirroredReadsTest {
         });
     }
 
-    /** On machines that replicas share with primaries, cold ones would slow each other down. */
+    /** Mirrored reads on cold replicas would slow down primaries that share their machines. */
     @Test
     void aBusyOrColdClusterIsNotAskedTwice() {
         mirrored.offer(List.of(SG0), QUICK.plusMillis(1), (node, fence, deadline) -> asked.add(""));
@@ -122,7 +122,7 @@ class MirroredReadsTest {
 
     @Test
     void whoIsSilentIsLeftAlone() {
-        known.silent().add(REPLICA.uri());
+        known.unresponsive().add(REPLICA.uri());
         offer();
         assertThat(asked).isEmpty();
     }
@@ -130,7 +130,7 @@ class MirroredReadsTest {
     @Test
     void aFailureIsNobodysConcernAndTheNextOneIsMirroredAllTheSame() {
         mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> {
-            throw new LynseException(new LynseError.Unavailable("it stops", Duration.ofSeconds(1)));
+            throw new LynseException(new LynseError.Unavailable("shutting down", Duration.ofSeconds(1)));
         });
         now.addAndGet(Duration.ofMillis(200).toNanos());
         offer();

@@ -33,18 +33,18 @@ class ReadAttemptsTest {
     static final ShardGroupImage UNSEEN = group(new MemberImage("http://a:1", null));
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the primary is asked first", ReadAttempts.first(Need.CONFIRMED, 0), GROUP, "", ask(A)),
-            arguments("then another active member, which the primary may still confirm", after(1, Need.CONFIRMED), GROUP, "", ask(B)),
-            arguments("and all over again, while a promotion may come", after(2, Need.CONFIRMED), GROUP, "", ask(A)),
-            arguments("who spreads its reads begins elsewhere", ReadAttempts.first(Need.CONFIRMED, 1), GROUP, "", ask(B)),
-            arguments("a stale member is never asked", ReadAttempts.first(Need.CONFIRMED, 2), GROUP, "", ask(A)),
-            arguments("a strong read is the primary's alone", after(1, Need.STRONG), GROUP, "", ask(A)),
-            arguments("where no promotion can come, an answer may still be confirmed", after(1, Need.CONFIRMED), GROUP, "no quorum", ask(B)),
-            arguments("if none was, each answers from what it knows", after(2, Need.CONFIRMED), GROUP, "no quorum", new Next.AskUnconfirmed(A, E7, "no quorum")),
-            arguments("one after the other", after(3, Need.CONFIRMED), GROUP, "no quorum", new Next.AskUnconfirmed(B, E7, "no quorum")),
-            arguments("a strong read has no exception", after(9, Need.STRONG), GROUP, "no quorum", ask(A)),
-            arguments("a primary that nobody has met is not asked", ReadAttempts.first(Need.CONFIRMED, 0), UNSEEN, "", ask(B)),
-            arguments("and a strong read waits for it", ReadAttempts.first(Need.STRONG, 0), UNSEEN, "", new Next.Wait()));
+            arguments("the primary is tried first", ReadAttempts.first(Need.CONFIRMED, 0), GROUP, "", ask(A)),
+            arguments("then an in-sync replica, with the primary's confirmation", after(1, Need.CONFIRMED), GROUP, "", ask(B)),
+            arguments("the members are tried again while a promotion is possible", after(2, Need.CONFIRMED), GROUP, "", ask(A)),
+            arguments("a read from any member can start at a replica", ReadAttempts.first(Need.CONFIRMED, 1), GROUP, "", ask(B)),
+            arguments("a stale replica is never tried", ReadAttempts.first(Need.CONFIRMED, 2), GROUP, "", ask(A)),
+            arguments("a strong read uses only the primary", after(1, Need.STRONG), GROUP, "", ask(A)),
+            arguments("no promotion is possible: confirmed reads are tried first", after(1, Need.CONFIRMED), GROUP, "no quorum", ask(B)),
+            arguments("no promotion is possible: falls back to an unconfirmed read", after(2, Need.CONFIRMED), GROUP, "no quorum", new Next.AskUnconfirmed(A, E7, "no quorum")),
+            arguments("unconfirmed reads rotate through the members", after(3, Need.CONFIRMED), GROUP, "no quorum", new Next.AskUnconfirmed(B, E7, "no quorum")),
+            arguments("a strong read never falls back", after(9, Need.STRONG), GROUP, "no quorum", ask(A)),
+            arguments("an unbound primary is skipped", ReadAttempts.first(Need.CONFIRMED, 0), UNSEEN, "", ask(B)),
+            arguments("a strong read waits for an unbound primary", ReadAttempts.first(Need.STRONG, 0), UNSEEN, "", new Next.Wait()));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -57,12 +57,12 @@ class ReadAttemptsTest {
         assertThat(ReadAttempts.first(Need.CONFIRMED, 0).next(GROUP, A::equals, Optional.empty())).isEqualTo(ask(B));
         ReadAttempts afterB = ReadAttempts.first(Need.CONFIRMED, 0).after(B);
         assertThat(afterB.next(GROUP, A::equals, Optional.empty())).isEqualTo(ask(A));
-        assertThat(afterB.next(GROUP, A::equals, Optional.of("no quorum"))).as("not at all where that is of no use").isEqualTo(new Next.AskUnconfirmed(B, E7, "no quorum"));
+        assertThat(afterB.next(GROUP, A::equals, Optional.of("no quorum"))).as("skipped if no promotion is possible").isEqualTo(new Next.AskUnconfirmed(B, E7, "no quorum"));
         assertThat(after(2, Need.CONFIRMED).next(GROUP, A::equals, Optional.of("no quorum"))).isEqualTo(new Next.AskUnconfirmed(B, E7, "no quorum"));
-        assertThat(ReadAttempts.first(Need.STRONG, 0).next(GROUP, A::equals, Optional.empty())).as("nobody else may answer").isEqualTo(ask(A));
+        assertThat(ReadAttempts.first(Need.STRONG, 0).next(GROUP, A::equals, Optional.empty())).as("only the primary may serve a strong read").isEqualTo(ask(A));
     }
 
-    /** That one may still hear the primary, which this coordinator does not. */
+    /** The replica may still reach the primary, even if this coordinator cannot. */
     @Test
     void whoFallsSilentWhileItIsAskedLeavesTheOthersToBeAskedForAConfirmedAnswer() {
         assertThat(after(1, Need.CONFIRMED).next(GROUP, A::equals, Optional.of("no quorum"))).isEqualTo(ask(B));
@@ -70,14 +70,14 @@ class ReadAttemptsTest {
     }
 
     static final List<Arguments> FAILURES = List.of(
-            arguments("another one leads", new LynseError.NotPrimary(new ShardGroupId("sg0"), "it follows"), true, true),
-            arguments("another epoch", new LynseError.StaleEpoch(E7, E7.next()), true, true),
-            arguments("away", new LynseError.Unavailable("connection refused", Duration.ofSeconds(1)), true, true),
-            arguments("not there yet", new LynseError.NotFound("collection", "7"), true, true),
-            arguments("busy", new LynseError.Overloaded("too many", Duration.ofSeconds(1)), true, false),
-            arguments("too slow", new LynseError.DeadlineExceeded("no answer in time"), true, false),
-            arguments("broken", new LynseError.Internal("a file is damaged"), true, false),
-            arguments("the caller's mistake", LynseError.invalid("ids", "external id 5 does not exist"), false, false));
+            arguments("not the primary", new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node is a replica"), true, true),
+            arguments("stale epoch", new LynseError.StaleEpoch(E7, E7.next()), true, true),
+            arguments("unavailable", new LynseError.Unavailable("connection refused", Duration.ofSeconds(1)), true, true),
+            arguments("collection not created yet", new LynseError.NotFound("collection", "7"), true, true),
+            arguments("overloaded", new LynseError.Overloaded("too many", Duration.ofSeconds(1)), true, false),
+            arguments("timeout", new LynseError.DeadlineExceeded("timed out"), true, false),
+            arguments("internal error", new LynseError.Internal("a file is corrupt"), true, false),
+            arguments("client error", LynseError.invalid("ids", "external id 5 does not exist"), false, false));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("FAILURES")
@@ -86,10 +86,10 @@ class ReadAttemptsTest {
         assertThat(after(2, Need.CONFIRMED).mayGoBetter(GROUP, failure)).isEqualTo(afterAll);
     }
 
-    /** The primary alone may answer a strong read. */
+    /** Only the primary may serve a strong read. */
     @Test
     void whoeverIsAloneMayBeTooSlowOnce() {
-        var late = new LynseError.DeadlineExceeded("no answer in time");
+        var late = new LynseError.DeadlineExceeded("timed out");
         assertThat(after(1, Need.STRONG).mayGoBetter(GROUP, late)).isTrue();
         assertThat(after(2, Need.STRONG).mayGoBetter(GROUP, late)).isFalse();
         assertThat(ReadAttempts.first(Need.STRONG, 0).isLast(GROUP)).isFalse();
@@ -101,7 +101,7 @@ class ReadAttemptsTest {
     void metadataThatWasAskedInVainForTheDetectionTimePromotesNobody() {
         Duration detection = Duration.ofNanos(300);
         MetadataContact asked = MetadataContact.NONE_ASKED.asked(100).asked(350);
-        assertThat(MetadataContact.NONE_ASKED.whyNoPromotion(detection, 10_000)).as("never asked").isEmpty();
+        assertThat(MetadataContact.NONE_ASKED.whyNoPromotion(detection, 10_000)).as("no request is pending").isEmpty();
         assertThat(asked.whyNoPromotion(detection, 399)).isEmpty();
         assertThat(asked.whyNoPromotion(detection, 400)).isPresent();
         assertThat(asked.heard().asked(390).whyNoPromotion(detection, 400)).isEmpty();

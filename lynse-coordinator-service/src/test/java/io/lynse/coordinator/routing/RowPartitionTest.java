@@ -44,7 +44,7 @@ class RowPartitionTest {
 
     @Test
     void groupsWithoutARowAreLeftOut() {
-        // Wire contract 9.1: int 42 of test_db/test_col is in bucket 834, and 834 mod 3 = 0.
+        // Integer id 42 of test_db/test_col hashes to bucket 834, and 834 mod 3 = 0.
         List<RowPartition.Part> parts = RowPartition.of(COLLECTION, Ids.of(42));
         assertThat(parts).extracting(RowPartition.Part::group).containsExactly(GROUPS.getFirst());
         assertThat(RowPartition.of(COLLECTION, Ids.NONE)).isEmpty();

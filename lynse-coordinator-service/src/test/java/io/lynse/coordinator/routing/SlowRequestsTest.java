@@ -43,12 +43,12 @@ class SlowRequestsTest {
     @Test
     void whereOneWaitsManyDo() {
         for (int i = 0; i < 5; i++) waits(SG0, 3_000);
-        assertThat(told.list).as("in 15 s").hasSize(2);
+        assertThat(told.list).as("at most two messages in 15 s").hasSize(2);
         waits(new ShardGroupId("sg1"), 3_000);
         assertThat(told.list).hasSize(3);
     }
 
-    /** A request may be long by itself. */
+    /** A request can be slow without waiting for retries. */
     @Test
     void anAnswerThatTakesLongAfterAShortWaitIsNoNews() {
         try (var request = requests.begin(SG0)) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Definite and unknown answers. */
+/** Tests when the outcome of a write is definite and when it is unknown. */
 class WriteAttemptsTest {
 
     private static final Epoch EPOCH = new Epoch(3);
@@ -21,14 +21,14 @@ class WriteAttemptsTest {
     static final LynseError WRONG = LynseError.invalid("vectors", "a vector is too long");
 
     static final List<Arguments> REFUSALS = List.of(
-            arguments("of its standing, is tried again", new LynseError.NotPrimary(new ShardGroupId("sg0"), "it follows"), true),
-            arguments("of its epoch, is tried again", new LynseError.StaleEpoch(EPOCH, EPOCH.next()), true),
-            arguments("for now, is tried again", BUSY, true),
-            arguments("of a collection that it does not have yet, is tried again", new LynseError.NotFound("collection", "7"), true),
-            arguments("of the request itself, is final", WRONG, false));
+            arguments("from a non-primary is retried", new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node is a replica"), true),
+            arguments("for a stale epoch is retried", new LynseError.StaleEpoch(EPOCH, EPOCH.next()), true),
+            arguments("for temporary unavailability is retried", BUSY, true),
+            arguments("for a collection that is not created yet is retried", new LynseError.NotFound("collection", "7"), true),
+            arguments("of an invalid request is final", WRONG, false));
 
-    @ParameterizedTest(name = "a refusal {0}")
-    @FieldSource("REFUSALS")
+    @ParameterizedTest(name = "a rejection {0}")
+    @FieldSource("REJECTIONS")
     void refused(String kind, LynseError error, boolean again) {
         WriteAttempts.Verdict verdict = WriteAttempts.FIRST.refused(error, EPOCH);
         assertThat(verdict).isEqualTo(again
@@ -36,8 +36,8 @@ class WriteAttemptsTest {
                 : new WriteAttempts.Verdict.Failed(error));
     }
 
-    @ParameterizedTest(name = "after an attempt without answer, a refusal {0}: the outcome stays open")
-    @FieldSource("REFUSALS")
+    @ParameterizedTest(name = "the outcome stays unknown after an unanswered attempt: a rejection {0}")
+    @FieldSource("REJECTIONS")
     void noRefusalMakesDefiniteWhatIsOpen(String kind, LynseError error, boolean again) {
         assertThat(WriteAttempts.FIRST.unanswered().refused(error, EPOCH)).isInstanceOfSatisfying(WriteAttempts.Verdict.Again.class, next ->
                 assertThat(next.next().atDeadline("sg0")).isInstanceOf(LynseError.OutcomeUnknown.class));

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a primary has answered is asked of its replica, too, so that it is warm when it takes over. */
+/** Tests that reads are repeated on the replica, so that it is warm when it is promoted. */
 class MirroredAnswersTest {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");

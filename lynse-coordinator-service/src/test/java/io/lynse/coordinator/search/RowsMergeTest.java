@@ -44,7 +44,7 @@ class RowsMergeTest {
         for (Row row : all) byGroup.get(random.nextInt(groups)).add(row);
         all.sort(ORDER);
         int n = random.nextInt(70);
-        // Each group answers its own first n: the merge must still be the first n of all.
+        // Each group returns its own first n rows. The merge must yield the first n overall.
         List<Rows> heads = byGroup.stream().map(rows -> packed(rows.stream().sorted(ORDER).limit(n).toList())).toList();
         List<Rows> tails = byGroup.stream().map(rows -> packed(rows.stream().sorted(ORDER).skip(Math.max(0, rows.size() - n)).toList())).toList();
         assertThat(ids(RowsMerge.head(heads, n, MEMORY))).isEqualTo(all.stream().limit(n).map(Row::id).toList());

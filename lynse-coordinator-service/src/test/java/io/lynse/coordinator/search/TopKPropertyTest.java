@@ -64,7 +64,7 @@ class TopKPropertyTest {
         assertThat(merged.scores()).containsExactly(0.9f, 0.8f, 0.4f);
     }
 
-    /** Few values and few ids, so that ties and repeats are common; NaN too. */
+    /** Generates hits from few scores and ids, so that ties and duplicates are common. Some scores are NaN. */
     private static List<Hit> hits(Random random, Metric metric) {
         var byId = new LinkedHashMap<RowId, Hit>();
         for (int i = random.nextInt(10); i > 0; i--) {

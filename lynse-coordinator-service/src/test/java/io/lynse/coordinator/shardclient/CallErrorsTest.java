@@ -25,18 +25,18 @@ class CallErrorsTest {
     private static final LynseError TYPED = LynseError.invalid("ids", "external id 7 already exists");
 
     static final List<Arguments> TABLE = List.of(
-            arguments("what the node said stands", Kind.WRITE, GrpcErrors.toGrpc(TYPED), TYPED.getClass()),
-            arguments("a connection that was never made is definite", Kind.WRITE, unavailable(new ConnectException("Connection refused")), LynseError.Unavailable.class),
-            arguments("also deep inside", Kind.WRITE, unavailable(new IOException("io", new ConnectException("refused"))), LynseError.Unavailable.class),
-            arguments("a name that nobody knows is definite", Kind.WRITE, unavailable(new UnknownHostException("a")), LynseError.Unavailable.class),
-            arguments("a connection that broke may have carried the write", Kind.WRITE, unavailable(new IOException("Connection reset by peer")), LynseError.OutcomeUnknown.class),
-            arguments("a read may simply be tried again", Kind.READ, unavailable(new IOException("Connection reset by peer")), LynseError.Unavailable.class),
-            arguments("of a read nothing is in doubt", Kind.READ, Status.DEADLINE_EXCEEDED.asRuntimeException(), LynseError.DeadlineExceeded.class),
-            arguments("a message that is too long is so the next time, too", Kind.READ, Status.RESOURCE_EXHAUSTED.asRuntimeException(), LynseError.Internal.class),
-            arguments("no answer in time is unknown", Kind.WRITE, Status.DEADLINE_EXCEEDED.asRuntimeException(), LynseError.OutcomeUnknown.class),
-            arguments("an internal failure of the transport is unknown", Kind.WRITE, Status.INTERNAL.asRuntimeException(), LynseError.OutcomeUnknown.class),
-            arguments("our wrong key is not the client's", Kind.WRITE, GrpcErrors.toGrpc(new LynseError.Unauthorized("no")), LynseError.Unavailable.class),
-            arguments("another version did nothing", Kind.WRITE, Status.UNIMPLEMENTED.asRuntimeException(), LynseError.Unavailable.class));
+            arguments("an error from the node is passed through", Kind.WRITE, GrpcErrors.toGrpc(TYPED), TYPED.getClass()),
+            arguments("a failed connect means that nothing was written", Kind.WRITE, unavailable(new ConnectException("Connection refused")), LynseError.Unavailable.class),
+            arguments("a failed connect is found in a nested cause", Kind.WRITE, unavailable(new IOException("io", new ConnectException("refused"))), LynseError.Unavailable.class),
+            arguments("an unknown host means that nothing was written", Kind.WRITE, unavailable(new UnknownHostException("a")), LynseError.Unavailable.class),
+            arguments("a write on a broken connection has an unknown outcome", Kind.WRITE, unavailable(new IOException("Connection reset by peer")), LynseError.OutcomeUnknown.class),
+            arguments("a read on a broken connection can be retried", Kind.READ, unavailable(new IOException("Connection reset by peer")), LynseError.Unavailable.class),
+            arguments("a read timeout is not an unknown outcome", Kind.READ, Status.DEADLINE_EXCEEDED.asRuntimeException(), LynseError.DeadlineExceeded.class),
+            arguments("an oversized message is not retryable", Kind.READ, Status.RESOURCE_EXHAUSTED.asRuntimeException(), LynseError.Internal.class),
+            arguments("a write timeout has an unknown outcome", Kind.WRITE, Status.DEADLINE_EXCEEDED.asRuntimeException(), LynseError.OutcomeUnknown.class),
+            arguments("an internal transport failure has an unknown outcome", Kind.WRITE, Status.INTERNAL.asRuntimeException(), LynseError.OutcomeUnknown.class),
+            arguments("a rejected shard API key is not the client's error", Kind.WRITE, GrpcErrors.toGrpc(new LynseError.Unauthorized("no")), LynseError.Unavailable.class),
+            arguments("a protocol mismatch means that nothing was written", Kind.WRITE, Status.UNIMPLEMENTED.asRuntimeException(), LynseError.Unavailable.class));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -57,7 +57,7 @@ class CallErrorsTest {
         }
     }
 
-    /** An operator reads them in a 503: no word of the library that carried the call. */
+    /** Operators read these reasons in 503 responses, so they must not contain internals of the transport library. */
     static final List<Arguments> REASONS = List.of(
             arguments(new ConnectException("finishConnect(..) failed: Connection refused: a/10.0.0.1:17638"), "Connection refused, nobody listens there"),
             arguments(new ConnectException("connection timed out after 20000 ms: a/10.0.0.1:17638"), "no connection was made in time"),

@@ -21,7 +21,7 @@ class EntryTest {
 
     private static final IndexParameters PARAMETERS = IndexParameters.newBuilder().setM(8).setEfSearch(40).build();
 
-    /** Also when it is created anew where it was lost: else its index would be built with defaults. */
+    /** This includes re-creating a lost collection, whose index would otherwise be built with the defaults. */
     @Test
     void theParametersOfAnIndexGoWithItsMode() throws InvalidProtocolBufferException {
         CollectionImage image = image("HNSW-L2", "{\"m\":8,\"ef_search\":40}");

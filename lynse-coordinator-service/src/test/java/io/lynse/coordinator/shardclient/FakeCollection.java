@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A collection of a {@link FakeShard}: a map, scanned. */
+/** A collection of a {@link FakeShard}. Rows are kept in a map, and searches scan it. */
 final class FakeCollection {
 
     private record Row(float[] vector, @Nullable Fields fields, OrderStamp stamp, boolean deleted) {}
@@ -42,7 +42,7 @@ final class FakeCollection {
     }
 
     void write(RowBatch batch, long stampClock) {
-        Ids ids = Objects.requireNonNull(batch.ids(), "a coordinator always names ids");
+        Ids ids = Objects.requireNonNull(batch.ids(), "a coordinator always sends ids");
         if (info.dimension() == 0) {
             info = new CollectionInfo(info.id(), info.name(), batch.vectors().dimension(), info.elementType(), info.description(), info.indexMode());
         }
@@ -84,7 +84,7 @@ final class FakeCollection {
         return new Hits(Ids.of(best.stream().map(Scored::id).toList()), scores, options.withFields() ? FieldBlock.of(fields) : FieldBlock.NONE);
     }
 
-    /** Real conditions are the engine's: here a name alone means that there is such a field. */
+    /** Filters are not parsed here. A condition is a field name, and matches the rows that have that field. */
     private boolean has(RowId id, Condition name) {
         Fields fields = row(id).fields();
         return fields != null && fields.toMap().containsKey(name.text());

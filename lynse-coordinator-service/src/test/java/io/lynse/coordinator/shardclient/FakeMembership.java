@@ -10,7 +10,7 @@ import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ReadFence;
 
-/** Whose member a {@link FakeShard} is, and what it leads: follows views, and refuses calls of other epochs and leases, as a node does. Under its shard's lock. */
+/** The membership state of a {@link FakeShard}. Like a real node, it applies group assignments and rejects calls with the wrong epoch or an old lease. Guarded by the shard's lock. */
 final class FakeMembership {
 
     private final String uri;
@@ -21,8 +21,8 @@ final class FakeMembership {
     private long seen;
     private long led;
     private long leading;
-    private long lease; // the latest that was told
-    private int minActiveMembers; // as the last view had it
+    private long lease; // the latest lease epoch received
+    private int minActiveMembers; // from the latest assignment
 
     FakeMembership(String uri, String nodeId) {
         this.uri = uri;
@@ -59,7 +59,7 @@ final class FakeMembership {
         lease = later.value();
     }
 
-    /** Follows the view, if there is one. @return how the node is then, without what it stores */
+    /** Applies the probe's assignment, if any, and returns the node's status without the storage statistics. */
     ProbeReply.Builder see(ProbeRequest request) {
         String trouble = follow(request);
         return ProbeReply.newBuilder()
@@ -87,7 +87,7 @@ final class FakeMembership {
         primary = view.getPrimary().getUri().equals(uri) && (expected.isEmpty() || expected.equals(nodeId));
         if (!primary) leading = 0;
         else if (seen > led) leading = led = seen;
-        return primary && leading == 0 ? "it was restarted and must be promoted anew" : "";
+        return primary && leading == 0 ? "the node restarted and must be promoted again" : "";
     }
 
     void check(ReadFence fence) {
@@ -104,7 +104,7 @@ final class FakeMembership {
         lease = fence.getUnderLease();
     }
 
-    /** As {@link #check}, for a write. */
+    /** Like {@link #check}, but for a write. */
     void checkLeading(Fence fence) {
         check(fence);
         if (leading != seen) throw new LynseException(new LynseError.NotPrimary(group(), "it was restarted"));

@@ -49,13 +49,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A shard node without disk or port: keeps what a {@link FakeStore} keeps, and follows views as a node does. A view makes it lead unless it has led
- * the epoch before; {@link #restart} forgets what it leads, {@link #wipe} everything.
- */
+/** An in-process shard node with no disk or port. It keeps its data in a {@link FakeStore} and applies group assignments like a real node. An assignment makes it the primary unless it was already the primary in that epoch before a restart. {@link #restart} clears the primary role, and {@link #wipe} clears everything. */
 public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoCloseable {
 
-    /** What happens to the next writes instead of the usual; who hangs answers no read either. */
+    /** The fault to inject into subsequent writes. A hanging shard does not respond to reads either. */
     public enum Mood { NORMAL, REFUSES_BEFORE, HAS_NO_ROOM, BREAKS_AFTER, HANGS }
 
     private final String uri;
@@ -69,7 +66,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     private int indexQuestions;
     private volatile RowsSender rowsSender = FakeShard::whole;
 
-    /** How an answer of rows goes out. */
+    /** Controls how the response to a row read is streamed. */
     public interface RowsSender {
         void send(ByteString answer, StreamObserver<Chunk> reply);
     }
@@ -92,7 +89,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         }
     }
 
-    /** From now on nothing listens. */
+    /** Stops listening. */
     public synchronized void stop() {
         if (server != null) server.shutdownNow();
         server = null;
@@ -108,7 +105,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         store.forgetCollections();
     }
 
-    /** What it says of its own copy from now on. */
+    /** Sets the data integrity state that probes report. */
     public synchronized void copy(CopyState said) {
         copy = said;
     }
@@ -117,12 +114,12 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         membership.joinedElsewhere(cluster);
     }
 
-    /** That it was shown last. */
+    /** Returns the value from the latest assignment. */
     public synchronized int minActiveMembers() {
         return membership.minActiveMembers();
     }
 
-    /** What it says of every index from now on, at once, however long it was to wait. */
+    /** Sets the status reported for every index. It is returned immediately, regardless of the requested wait. */
     public synchronized void index(boolean building, boolean failed, String state) {
         index = IndexReport.newBuilder().setBuilding(building).setFailed(failed).setState(state).build();
     }
@@ -135,13 +132,13 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         rowsSender = next;
     }
 
-    /** As usual. */
+    /** The default sender: sends the response in a single chunk. */
     public static void whole(ByteString answer, StreamObserver<Chunk> reply) {
         reply.onNext(Chunk.newBuilder().setData(answer).build());
         reply.onCompleted();
     }
 
-    /** Says so, whatever it has. */
+    /** Sets the largest collection id that probes report, regardless of the stored collections. */
     public synchronized void claimCollection(long id) {
         largestCollection = id;
     }
@@ -170,7 +167,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         store.forgetCollections();
     }
 
-    /** From now on it never creates this collection. */
+    /** Rejects all future attempts to create this collection. */
     public synchronized void refuses(CollectionName collection) {
         store.refuses(collection);
     }
@@ -222,16 +219,16 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     }
 
     private synchronized WriteReply append(WriteHeader header, ByteString body) {
-        if (mood == Mood.REFUSES_BEFORE) throw new LynseException(new LynseError.NotPrimary(membership.group(), "told to refuse"));
+        if (mood == Mood.REFUSES_BEFORE) throw new LynseException(new LynseError.NotPrimary(membership.group(), "injected rejection"));
         if (mood == Mood.HAS_NO_ROOM) throw new LynseException(new LynseError.Overloaded("no room", Duration.ofSeconds(1)));
         membership.checkLeading(header.getFence());
-        if (header.getEntryBytes() != body.size()) throw new LynseException(new LynseError.Internal("entry cut"));
+        if (header.getEntryBytes() != body.size()) throw new LynseException(new LynseError.Internal("entry is truncated"));
         WriteReply done = store.append(EntryType.forNumber(header.getEntryType()), body);
         if (mood == Mood.BREAKS_AFTER) throw Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException();
         return done;
     }
 
-    /** Another coordinator, which leads under this lease, has been here. */
+    /** Simulates a call from another coordinator that holds the given lease. */
     public synchronized void metLeader(LeaseEpoch later) {
         membership.metLeader(later);
     }
@@ -282,7 +279,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
             }
             return out.build();
         } catch (InvalidProtocolBufferException garbled) {
-            throw new LynseException(new LynseError.Internal("garbled"), garbled);
+            throw new LynseException(new LynseError.Internal("malformed request"), garbled);
         }
     }
 
@@ -296,7 +293,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
             reply.onError(GrpcErrors.toGrpc(refused.error()));
             return;
         }
-        rowsSender.send(rows, reply); // not under the lock: it may take its time
+        rowsSender.send(rows, reply); // outside the lock, because the sender may block
     }
 
     private synchronized ByteString rows(ReadRowsRequest request) {

@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What one group holds, in maps: databases, collections with their rows, and what entries with a write id came to. Entries as a node applies them. */
+/** The in-memory data of one shard group: databases, collections with their rows, and cached results by write id. Entries are applied as on a real node. */
 final class FakeStore {
 
     private record Remembered(long digest, WriteReply reply) {}
@@ -72,7 +72,7 @@ final class FakeStore {
         return collections.values();
     }
 
-    /** Of the entries with rows that were applied. */
+    /** Returns the write ids of the applied row writes. */
     List<byte[]> writeIds() {
         return List.copyOf(writeIds);
     }
@@ -106,7 +106,7 @@ final class FakeStore {
             if (!request.writeId().isEmpty() && !tooEarly) remembered.put(request.writeId(), new Remembered(request.digest(), out.build()));
             return out.build();
         } catch (InvalidProtocolBufferException garbled) {
-            throw new LynseException(new LynseError.Internal("garbled entry"), garbled);
+            throw new LynseException(new LynseError.Internal("malformed entry"), garbled);
         }
     }
 

@@ -13,13 +13,13 @@ class ShardClientsTest {
     private static final String NODE = "http://a:1";
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    /** Nobody asks a node of an idle cluster anything for a second. */
+    /** In an idle cluster, a second can pass before the next call to a node. */
     @Test
     void tellsAtOnceThatAConnectionHasEnded() {
         var lost = new CopyOnWriteArrayList<String>();
         try (var clients = ShardClients.over(FakeShard::channel)) {
             clients.whenLost(lost::add);
-            // A life as short as these may end before anybody has noticed its beginning.
+            // Retry, because such a short-lived connection may close before the listener has seen it open.
             await().atMost(LONG).until(() -> {
                 try (var _ = new FakeShard(NODE, "node-a")) {
                     await().atMost(LONG).until(() -> clients.at(NODE).probe(Deadline.after(LONG)) instanceof ProbeOutcome.Answered);

@@ -21,16 +21,16 @@ class TransportTest {
     private static final ProbeOutcome ANSWER = new Answered(NodeReport.of(ProbeReply.newBuilder().setNodeId("a").setCopy("whole").build()));
 
     static final List<Arguments> TABLE = List.of(
-            arguments("gRPC answers", GRPC, ANSWER, false, GRPC),
-            arguments("gRPC answers again", HTTP, ANSWER, false, GRPC),
+            arguments("gRPC responds", GRPC, ANSWER, false, GRPC),
+            arguments("gRPC responds again", HTTP, ANSWER, false, GRPC),
             arguments("the port is closed", GRPC, none(Contact.REFUSED), true, HTTP),
             arguments("no connection is made in time", GRPC, none(Contact.NONE), true, HTTP),
             arguments("the port stays closed", HTTP, none(Contact.REFUSED), true, HTTP),
-            arguments("a slow node is no faster by HTTP", GRPC, none(Contact.MADE), true, GRPC),
-            arguments("nor is one whose port has just been opened", HTTP, none(Contact.MADE), true, HTTP),
-            arguments("a dead node has no way at all", GRPC, none(Contact.REFUSED), false, GRPC),
-            arguments("and comes back by the last one", HTTP, none(Contact.REFUSED), false, HTTP),
-            arguments("a wrong key is wrong by HTTP, too", GRPC, new Refused(NodeState.WRONG_KEY, "no"), true, GRPC));
+            arguments("a slow node stays on gRPC", GRPC, none(Contact.MADE), true, GRPC),
+            arguments("a slow node whose port has just reopened stays on HTTP", HTTP, none(Contact.MADE), true, HTTP),
+            arguments("a dead node stays on gRPC", GRPC, none(Contact.REFUSED), false, GRPC),
+            arguments("a dead node stays on HTTP", HTTP, none(Contact.REFUSED), false, HTTP),
+            arguments("a wrong API key causes no fallback to HTTP", GRPC, new Refused(NodeState.WRONG_KEY, "no"), true, GRPC));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

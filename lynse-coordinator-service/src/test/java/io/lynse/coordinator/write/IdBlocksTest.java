@@ -84,7 +84,7 @@ class IdBlocksTest {
         assertThat(take(3)).isEqualTo(new Ids.Range(12, 3));
     }
 
-    /** Metadata that cannot decide lets each wait for some seconds, one after the other. */
+    /** While the metadata is unavailable, each queued request would wait several seconds in turn. */
     @Test
     void whoWaitsForHisTurnGivesUpInTime() throws Exception {
         var begun = new CountDownLatch(1);
@@ -101,7 +101,7 @@ class IdBlocksTest {
         first.join();
     }
 
-    /** Else a coordinator would remember every collection that there ever was. */
+    /** Otherwise a coordinator would keep state for every collection that ever existed. */
     @Test
     void whatWasDroppedIsForgottenWhenAnotherCollectionIsWrittenTo() {
         take(2);
@@ -109,7 +109,7 @@ class IdBlocksTest {
         authority.propose(new Command.DeclareCollection(new CollectionName("db", "more"), new CollectionSpec(0, ElementType.FLOAT32, null), null), SOON);
         assertThat(blocks.take(new CollectionId(2), 1, () -> 0, SOON)).isEqualTo(new Ids.Range(0, 1));
         assertThatThrownBy(() -> take(1)).isInstanceOf(LynseException.class);
-        assertThat(asked).as("begun anew").isEqualTo(2);
+        assertThat(asked).as("the floor is looked up again").isEqualTo(2);
     }
 
     private Ids.Range take(int count) {

@@ -28,16 +28,16 @@ class WriteVerdictTest {
 
     static final List<Arguments> TABLE = List.of(
             arguments("all written", outcomes(null, null, null), Optional.empty()),
-            arguments("all refused: the first refusal, which the caller can act on", outcomes(EXISTS, EXISTS, AWAY), Optional.of(EXISTS)),
-            arguments("one group, refused: its own words", List.of(a(EXISTS)), Optional.of(EXISTS)),
+            arguments("all rejected: the first error", outcomes(EXISTS, EXISTS, AWAY), Optional.of(EXISTS)),
+            arguments("one group, rejected: that group's error", List.of(a(EXISTS)), Optional.of(EXISTS)),
             arguments("one group, unknown: unknown", List.of(a(BROKE)), Optional.of(BROKE)),
             arguments("all unknown: unknown", outcomes(BROKE, BROKE, BROKE), Optional.of(BROKE)),
-            arguments("refused in part", outcomes(null, EXISTS, null), partial("4 rows written, 1 refused, 0 unknown: external id 11 already exists", ids(10, 13, 12, 14), ids(11), ids())),
-            arguments("unreachable in part", outcomes(null, AWAY, null), partial("4 rows written, 1 refused, 0 unknown: shard group b: cannot be reached", ids(10, 13, 12, 14), ids(11), ids())),
-            arguments("unknown in part", outcomes(null, BROKE, null), partial("4 rows written, 0 refused, 1 unknown: it broke", ids(10, 13, 12, 14), ids(), ids(11))),
-            arguments("a node's own fault may have written", outcomes(null, BUG, null), partial("4 rows written, 0 refused, 1 unknown: oops", ids(10, 13, 12, 14), ids(), ids(11))),
-            arguments("refused and unknown, nothing known written", outcomes(EXISTS, BROKE, EXISTS), partial("0 rows written, 4 refused, 1 unknown: external id 11 already exists", ids(), ids(10, 13, 12, 14), ids(11))),
-            arguments("all three", outcomes(null, EXISTS, BROKE), partial("2 rows written, 1 refused, 2 unknown: external id 11 already exists", ids(10, 13), ids(11), ids(12, 14))));
+            arguments("partly rejected", outcomes(null, EXISTS, null), partial("4 rows written, 1 refused, 0 unknown: external id 11 already exists", ids(10, 13, 12, 14), ids(11), ids())),
+            arguments("partly unreachable", outcomes(null, AWAY, null), partial("4 rows written, 1 refused, 0 unknown: shard group b: cannot be reached", ids(10, 13, 12, 14), ids(11), ids())),
+            arguments("partly unknown", outcomes(null, BROKE, null), partial("4 rows written, 0 refused, 1 unknown: it broke", ids(10, 13, 12, 14), ids(), ids(11))),
+            arguments("an internal error counts as unknown", outcomes(null, BUG, null), partial("4 rows written, 0 refused, 1 unknown: oops", ids(10, 13, 12, 14), ids(), ids(11))),
+            arguments("rejected and unknown, none written", outcomes(EXISTS, BROKE, EXISTS), partial("0 rows written, 4 refused, 1 unknown: external id 11 already exists", ids(), ids(10, 13, 12, 14), ids(11))),
+            arguments("written, rejected and unknown", outcomes(null, EXISTS, BROKE), partial("2 rows written, 1 refused, 2 unknown: external id 11 already exists", ids(10, 13), ids(11), ids(12, 14))));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

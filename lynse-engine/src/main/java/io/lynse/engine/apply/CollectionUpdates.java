@@ -65,7 +65,7 @@ public final class CollectionUpdates {
                     yield new RowsCompacted(collection.holds(lsn) ? 0 : collection.compact(lsn));
                 }
                 case Entry.ClaimKey(var ids) -> new KeyClaimed(ids);
-                case Entry.SumRows() -> new DatabaseChanged(); // nothing was to be done
+                case Entry.SumRows() -> new DatabaseChanged(); // A checksum entry changes no state.
                 case Entry.Malformed(var error) -> new Refused(error);
                 case Entry.CreateDatabase(var database) -> createDatabase(database);
                 case Entry.DropDatabase(var database, long below) -> dropDatabase(lsn, database, below);
@@ -112,10 +112,10 @@ public final class CollectionUpdates {
         if (!catalog.hasDatabase(name.database())) throw new LynseException(new LynseError.NotFound("database", name.database()));
         CollectionId id = create.id() != null ? create.id() : new CollectionId(catalog.nextId());
         CollectionRecord sameId = catalog.record(id);
-        // A retry: its answer may have been lost on the way.
+        // This is a retry, whose first response may have been lost.
         if (sameId != null && sameId.info().name().equals(name)) return new CollectionChanged(sameId.info());
         if (sameId != null || !catalog.isUnused(id)) {
-            throw new LynseException(new LynseError.Conflict("collection id " + id + " was given to another collection"));
+            throw new LynseException(new LynseError.Conflict("collection id " + id + " is already assigned to another collection"));
         }
         if (catalog.find(name).isPresent()) throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
         create.spec().requirePossible();

@@ -11,26 +11,29 @@ import io.lynse.model.RowBatch;
 import io.lynse.storage.entry.Operation;
 import org.jspecify.annotations.Nullable;
 
-/** A log entry, decoded and checked as far as that goes without looking at any state. */
+/** A decoded log entry that has passed all validation that needs no state. */
 public sealed interface Entry extends Operation {
 
     record CreateDatabase(String database) implements Entry {}
 
-    /** @param below ids of the collections that were there when the drop was decided; those created since stay, and the database with them */
+    /** @param below the exclusive upper bound of the collection ids that existed when the drop was decided. Newer collections are kept, and so is their database. */
     record DropDatabase(String database, long below) implements Entry {}
 
-    /** @param id null: the catalog gives the next free one */
+    /** @param id the collection id, or null to let the catalog assign the next one */
     record CreateCollection(@Nullable CollectionId id, CollectionName name, CollectionSpec spec, @Nullable IndexMode mode, IndexParameters parameters) implements Entry {}
 
     record DropCollection(CollectionId id) implements Entry {}
 
-    /** @param description null: stays; @param index null: stays */
+    /**
+     * @param description the new description, or null to keep the current one
+     * @param index the new index, or null to keep the current one
+     */
     record UpdateCollection(CollectionId id, @Nullable String description, @Nullable IndexChange index) implements Entry {}
 
-    /** @param mode null: no index */
+    /** @param mode the index mode, or null for no index */
     record IndexChange(@Nullable IndexMode mode, IndexParameters parameters, boolean evenIfEmpty) {}
 
-    /** @param clock of the order stamps of rows that are new */
+    /** @param clock the clock value for the order stamps of new rows */
     record WriteRows(CollectionId id, RowBatch batch, long clock) implements Entry {}
 
     record MarkRows(CollectionId id, Ids ids, boolean deleted) implements Entry {}
@@ -38,15 +41,16 @@ public sealed interface Entry extends Operation {
     record Compact(CollectionId id) implements Entry {}
 
     /**
-     * Changes nothing, and is remembered by its write id.
-     * @param ids that the request's rows get; null: it names them itself
+     * Changes no data, but records its write id in the deduplication table.
+     *
+     * @param ids the ids assigned to the request's rows, or null if the request supplies them
      */
     record ClaimKey(Ids.@Nullable Range ids) implements Entry {}
 
-    /** Changes nothing: whoever applies it sums up its rows as they are there. */
+    /** Changes no data. Each member computes the checksum of its rows when it applies this entry. */
     record SumRows() implements Entry {}
 
-    /** Bytes that are no such entry. Never appended here; in a log of another origin it changes nothing, on every member. */
+    /** A payload that cannot be decoded. This node never appends one. If it arrives through replication, it changes nothing on any member. */
     record Malformed(LynseError error) implements Entry {}
 
     /** Returns the entry that {@link EntryDecoder} decoded. */
@@ -74,9 +78,9 @@ public sealed interface Entry extends Operation {
         return switch (this) {
             case WriteRows _, CreateDatabase _, CreateCollection _ -> true;
             case UpdateCollection update -> update.index() != null && update.index().mode() != null;
-            // They free space, now or later.
+            // These entries free space, immediately or later.
             case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
-            // It goes before a write, which is asked for itself.
+            // A claim precedes a write, which is checked separately.
             case ClaimKey _ -> false;
             case SumRows _, Malformed _ -> false;
         };

@@ -33,10 +33,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of the log to {@link Decoded}. Large parts stay views of the given bytes. Pure. */
+/** Decodes log payloads into {@link Decoded} entries. Large values remain views of the input buffer. Stateless. */
 public final class EntryDecoder {
 
-    /** Of every message today. */
+    /** The current format version of all entry types. */
     public static final int VERSION = 1;
 
     private EntryDecoder() {}
@@ -46,7 +46,7 @@ public final class EntryDecoder {
         return new ParsedEntry(type, version, payload, decode(type, version, payload));
     }
 
-    /** Whether a later program wrote the entry. */
+    /** Returns whether the type or version is unknown, which means that a newer version of Lynse wrote the entry. */
     public static boolean isUnknown(int type, int version) {
         EntryType known = EntryType.forNumber(type);
         return known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED || version != VERSION;
@@ -113,7 +113,7 @@ public final class EntryDecoder {
                 parse(SumRows.parser(), payload);
                 yield Decoded.anonymous(new Entry.SumRows());
             }
-            case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("no entry type");
+            case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("entry type is not set");
         };
     }
 

@@ -7,10 +7,10 @@ import io.lynse.model.IndexParameters;
 import java.util.List;
 import java.util.Optional;
 
-/** The databases and collections of a node at one moment; a value that never changes. */
+/** An immutable snapshot of a node's databases and collections. */
 public interface Catalog {
 
-    /** Sorted. */
+    /** Returns the database names in sorted order. */
     List<String> databases();
 
     boolean hasDatabase(String database);
@@ -19,12 +19,12 @@ public interface Catalog {
 
     Optional<CollectionInfo> byId(CollectionId id);
 
-    /** What was given with the wanted index of a collection; nothing when there is no such collection. */
+    /** Returns the parameters of a collection's requested index, or no parameters if the collection does not exist. */
     IndexParameters indexParameters(CollectionId id);
 
-    /** Of one database, sorted by name; empty when there is no such database. */
+    /** Returns the collections of one database, sorted by name. The list is empty if the database does not exist. */
     List<CollectionInfo> collections(String database);
 
-    /** Of all databases, sorted by database, then name. */
+    /** Returns all collections, sorted by database and then by name. */
     List<CollectionInfo> collections();
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Catalog} with what the engine adds. Every change gives a new image; pure. */
+/** The engine's immutable implementation of {@link Catalog}. Every change returns a new image. */
 public final class CatalogImage implements Catalog, DatasetCatalog {
 
     public static final CatalogImage EMPTY = new CatalogImage(new TreeSet<>(), new TreeMap<>(), new TreeMap<>(CatalogImage::compare), 1, SkippedIds.NONE);
@@ -103,7 +103,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return byId.get(id.value());
     }
 
-    /** The id that the next collection gets which is given none. */
+    /** Returns the id for the next collection that is created without an explicit id. */
     public long nextId() {
         return nextId;
     }
@@ -112,7 +112,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return skipped;
     }
 
-    /** Whether no collection had it in this copy, dropped ones included. */
+    /** Returns whether no collection on this node has ever had this id, including dropped ones. */
     public boolean isUnused(CollectionId id) {
         return id.value() >= nextId || skipped.contains(id.value());
     }
@@ -123,14 +123,14 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return new CatalogImage(more, byId, byName, nextId, skipped);
     }
 
-    /** Its collections must be gone. */
+    /** Removes a database, which must have no collections. */
     public CatalogImage withoutDatabase(String database) {
         var fewer = new TreeSet<>(databases);
         fewer.remove(database);
         return new CatalogImage(fewer, byId, byName, nextId, skipped);
     }
 
-    /** Adds or replaces a collection; its id is never given again. */
+    /** Adds or replaces a collection. Its id is never reused. */
     public CatalogImage with(CollectionRecord record) {
         var ids = new TreeMap<>(byId);
         ids.put(record.info().id().value(), record);
@@ -139,7 +139,7 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return changed(ids, names, record.info().id());
     }
 
-    /** Its id is never given again, even if it was not here: a drop may overtake what it drops. */
+    /** Removes a collection. Its id is never reused, even if the collection was unknown, because a drop can arrive before the create. */
     public CatalogImage without(CollectionId id) {
         var ids = new TreeMap<>(byId);
         CollectionRecord gone = ids.remove(id.value());

@@ -7,15 +7,15 @@ import io.lynse.model.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection in the catalog.
+ * The catalog record of a collection.
  *
- * @param indexParameters as given with the index mode
- * @param created         entry that created it
- * @param dimensionFixed  entry whose insert fixed the dimension; {@link Lsn#NONE}: it was declared, or is not known yet
+ * @param indexParameters the parameters that were supplied with the index mode
+ * @param created the entry that created the collection
+ * @param dimensionFixed the entry whose insert set the dimension, or {@link Lsn#NONE} if the dimension was declared or is still unknown
  */
 public record CollectionRecord(CollectionInfo info, IndexParameters indexParameters, Lsn created, Lsn dimensionFixed) {
 
-    /** The dimension against which the entry is held: a replayed one must meet the same condition as the first time. */
+    /** Returns the dimension against which an entry is validated, so that a replayed entry is validated exactly as it was the first time. */
     public int dimensionAt(Lsn lsn) {
         return lsn.compareTo(dimensionFixed) <= 0 ? 0 : info.dimension();
     }

@@ -4,20 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collection ids that later ones have overtaken: declared in the cluster's metadata, and not created in this copy yet. Clients create at the same time, and a group
- * may be away: so ids come in any order. Immutable.
+ * An immutable set of collection ids that were skipped: they are declared in the cluster metadata but not yet created on this node, although higher ids are. Ids can arrive in any order, because clients create collections concurrently and a group may be unavailable.
  *
- * @param ranges ascending, apart from each other
+ * @param ranges ascending ranges that neither overlap nor touch
  */
 record SkippedIds(List<Range> ranges) {
 
     static final SkippedIds NONE = new SkippedIds(List.of());
 
-    /** From {@code start} on, below {@code end}. */
+    /** The ids from {@code start} (inclusive) to {@code end} (exclusive). */
     record Range(long start, long end) {
 
         Range {
-            if (start < 1 || end <= start) throw new IllegalArgumentException("not a range of collection ids: " + start + " to " + end);
+            if (start < 1 || end <= start) throw new IllegalArgumentException("invalid range of collection ids: " + start + " to " + end);
         }
 
         boolean contains(long id) {
@@ -36,7 +35,7 @@ record SkippedIds(List<Range> ranges) {
         return ranges.stream().anyMatch(range -> range.contains(id));
     }
 
-    /** With those from {@code start} on, below {@code end}; there may be none. All must be larger than the ones that are here. */
+    /** Returns this set plus the possibly empty range from {@code start} (inclusive) to {@code end} (exclusive). The range must be above all ids in this set. */
     SkippedIds with(long start, long end) {
         if (start == end) return this;
         var more = new ArrayList<>(ranges);

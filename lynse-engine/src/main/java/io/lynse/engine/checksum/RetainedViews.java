@@ -76,7 +76,7 @@ public final class RetainedViews implements Dataset.ChecksumView {
         try {
             view.close();
         } catch (IOException failure) {
-            log.atWarn().setCause(failure).log("files of a view not released");
+            log.atWarn().setCause(failure).log("failed to release the files of a read view");
         }
     }
 }

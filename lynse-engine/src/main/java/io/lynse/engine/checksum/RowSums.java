@@ -12,17 +12,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.index.IndexReader.CacheHelper;
 
 /**
- * Sums up the rows that a view shows, from where they lie. So a row that a fold, a merge or a replay lost or doubled is missed, too, which
- * a sum that is kept as entries are applied would not tell; and nothing is paid for a row when it is written.
+ * Computes the checksum of a view from its stored rows. Unlike a checksum that is updated as entries are applied, this detects rows that a flush, merge or replay lost or duplicated. It also adds no cost to writes.
  *
- * <p>The rows of a segment never change. They are added up when the segment is first met; what is gone or has a tombstone is then taken off,
- * or changed, for each view. For use by one thread.
+ * <p>The rows of a segment are immutable, so their total is computed once and cached. For each view, it is then adjusted for obsolete and tombstoned rows. Not thread-safe.
  */
 public final class RowSums {
 
-    private final Map<Object, Long> bySegment = new ConcurrentHashMap<>(); // of all its documents, as live rows
+    private final Map<Object, Long> bySegment = new ConcurrentHashMap<>(); // The checksum of all documents of a segment, counted as live rows.
 
-    /** The caller retains the view. */
+    /** Computes the checksum of a view, which the caller must keep retained. */
     public RowSum of(View view) throws IOException {
         long count = 0;
         long sum = 0;

@@ -1,4 +1,4 @@
-/** What the rows of a collection sum up to, for the members of a shard group to hold against each other. */
+/** Checksums of a collection's rows, which the members of a shard group compare. */
 @NullMarked
 package io.lynse.engine.checksum;
 

@@ -8,10 +8,7 @@ import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 
-/**
- * Checks a file before Lucene parses it, where Lucene would do so afterwards: the small files that it reads whole into the heap (those
- * it opens for a checksum). A length in them that lies would have been believed by then, and the memory be gone.
- */
+/** Verifies the checksum of a metadata file before Lucene parses it. Lucene reads these small files into the heap and verifies them only afterwards, so a corrupt length field could otherwise cause a huge allocation. */
 final class CheckedDirectory extends FilterDirectory {
 
     CheckedDirectory(Directory in) {

@@ -56,15 +56,14 @@ public final class Collection implements AutoCloseable {
     }
 
     /**
-     * Opens the files, or begins empty ones.
+     * Opens the collection's files, or creates an empty index.
      *
-     * @param dimension 0: no row was ever inserted
-     * @param created   the entry that created the collection
-     * @param folded    the entries up to here are in the files, as the catalog knows it, and the files may hold more;
-     *                  {@link Lsn#NONE}: there may be no files yet
-     * @param wanted    index that its merges build; null: none
-     * @param verifyAtOnceBytes checksums of so many bytes are looked at now; with more, {@link #verify} is to be called
-     * @throws CollectionUnavailableException if the files are damaged or missing
+     * @param dimension the vector dimension, or 0 if no row was ever inserted
+     * @param created the LSN of the entry that created the collection
+     * @param folded the last flushed LSN according to the catalog. The files may contain later entries. If it is {@link Lsn#NONE}, the files need not exist yet.
+     * @param wanted the index that merges should build, or null for none
+     * @param verifyAtOnceBytes the size up to which file checksums are verified before returning. For larger collections, the caller must call {@link #verify}.
+     * @throws CollectionUnavailableException if the files are corrupt or missing
      */
     public static Collection open(
             Path path, CollectionId id, int dimension, ElementType elementType, Lsn created, Lsn folded, Folds folds,
@@ -73,7 +72,7 @@ public final class Collection implements AutoCloseable {
         DirectoryReader reader = null;
         var opened = new AtomicReference<@Nullable Collection>();
         try {
-            if (!folded.equals(Lsn.NONE) && !CollectionFiles.hasCommit(path)) throw new IOException("they are missing");
+            if (!folded.equals(Lsn.NONE) && !CollectionFiles.hasCommit(path)) throw new IOException("the files are missing");
             files = CollectionFiles.open(path, elementType, indexing.builds(), indexing.following(() -> merged(opened)));
             Lsn applied = Collections.max(List.of(files.found().folded(), created, folded));
             reader = files.read();
@@ -91,7 +90,7 @@ public final class Collection implements AutoCloseable {
             throw unusable(path, reader, files, broken);
         } catch (InternalError unreadable) {
             throw unusable(path, reader, files, new UnreadablePage(unreadable));
-        } catch (Error broken) { // no memory, say: the next attempt must find the files free
+        } catch (Error broken) { // For example, out of memory. Release the files so that the next attempt can open them.
             closeQuietly(reader, new IOException(broken));
             closeQuietly(files, new IOException(broken));
             throw broken;
@@ -101,67 +100,72 @@ public final class Collection implements AutoCloseable {
     private static CollectionUnavailableException unusable(Path path, @Nullable DirectoryReader reader, @Nullable CollectionFiles files, Exception broken) {
         closeQuietly(reader, broken);
         closeQuietly(files, broken);
-        return new CollectionUnavailableException("the files in " + path + " cannot be used: " + broken.getMessage(), broken);
+        return new CollectionUnavailableException("cannot open the collection files in " + path + " cannot be used: " + broken.getMessage(), broken);
     }
 
-    /**
-     * Whether the checksums of the files it was opened from are still being looked at. It answers meanwhile: rows that are returned with
-     * their vectors are held against their hashes, but a search may pass over a row whose vector is damaged.
-     */
+    /** Returns whether checksum verification of the opened files is still pending. The collection serves requests in the meantime. Rows returned with their vectors are verified against their hashes, but a search may miss a row whose vector is corrupt. */
     public boolean isVerifying() {
         return !verification.isDone();
     }
 
-    /** Looks at the checksums that were too many to look at when it was opened. On damage the collection answers nothing more. Takes long. */
+    /** Verifies the file checksums if that was deferred at open. This can take a long time. Corruption makes the collection unavailable. */
     public void verify() {
         verification.run();
     }
 
     /**
-     * Reads again, at a pace, what is in Lucene by now: files and rows. On damage the collection answers nothing more.
-     * @return false: it was given up, or there was damage
+     * Verifies the flushed files and rows at a limited rate. Corruption makes the collection unavailable.
+     *
+     * @return false if the scrub was cancelled or found corruption
      */
     public boolean scrub(ScrubPace pace) {
         return state.scrub(new Scrub(pace));
     }
 
-    /** A read found what cannot be: the collection answers nothing more. @return what to tell the reader */
+    /**
+     * Makes the collection unavailable because a read found corruption.
+     *
+     * @return the exception to throw to the reader
+     */
     public LynseException damaged(CorruptIndexException found) {
         return state.damaged(found);
     }
 
-    /** Removes the folder of a collection that is closed. @throws java.io.UncheckedIOException if the disk refuses */
+    /**
+     * Deletes the directory of a closed collection.
+     *
+     * @throws java.io.UncheckedIOException on an I/O error
+     */
     public static void delete(Path path) {
         CollectionFiles.delete(path);
     }
 
     /**
-     * Goes back to an earlier commit of a collection that is not open, for good.
+     * Permanently rolls a closed collection back to an earlier commit.
      *
-     * @param generation of a {@link CommitPin}
-     * @param logEnd     the last committed entry in the log. If the wanted commit is missing and the latest commit is
-     *                   ahead of this entry, the collection becomes unavailable: it would skip the next writes.
-     * @throws java.io.UncheckedIOException if the disk refuses
+     * @param generation the generation of a {@link CommitPin}
+     * @param logEnd the last committed entry in the log. If the requested commit is missing and the latest commit is ahead of this entry, the collection becomes unavailable, because it would skip the next writes.
+     * @throws java.io.UncheckedIOException on an I/O error
      */
     public static void goBack(Path path, long generation, Lsn logEnd) {
         try {
             CollectionFiles.keepOnly(path, generation, logEnd);
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot go back to commit " + generation + " in " + path + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException("cannot roll back to commit " + generation + " in " + path + ": " + failure.getMessage(), failure);
         }
     }
 
     /**
-     * Reads all files and all rows of a collection that is not open, and changes nothing.
+     * Verifies all files and rows of a closed collection without modifying them.
      *
-     * @param dimension 0: no row was ever inserted
-     * @param folded    {@link Lsn#NONE}: there may be no files
-     * @param givenUp   ends it
-     * @throws IOException or RuntimeException if it could not be opened, or not all of it is what was written
+     * @param dimension the vector dimension, or 0 if no row was ever inserted
+     * @param folded the last flushed LSN. If it is {@link Lsn#NONE}, the files need not exist.
+     * @param givenUp stops the check when it returns true
+     * @throws IOException if the collection cannot be opened or is corrupt. Corruption can also cause a RuntimeException.
      */
     public static void check(Path path, int dimension, ElementType elementType, Lsn folded, BooleanSupplier givenUp) throws IOException {
         if (CollectionFiles.hasCommit(path)) CollectionFiles.check(path, dimension, elementType, givenUp);
-        else if (!folded.equals(Lsn.NONE)) throw new IOException("they are missing");
+        else if (!folded.equals(Lsn.NONE)) throw new IOException("the files are missing");
     }
 
     public CollectionId id() {
@@ -172,33 +176,33 @@ public final class Collection implements AutoCloseable {
         return files.path();
     }
 
-    /** Whether the entry's effect is here already. */
+    /** Returns whether the entry has already been applied to this collection. */
     public boolean holds(Lsn lsn) {
         return lsn.compareTo(applied()) <= 0;
     }
 
-    /** The last entry whose effect is here. */
+    /** Returns the LSN of the last applied entry. */
     public Lsn applied() {
         return state.applied();
     }
 
-    /** Why the collection answers nothing; null: it does. */
+    /** Returns the reason why the collection is unavailable, or null if it is available. */
     public @Nullable CollectionUnavailableException failure() {
         return state.failure();
     }
 
     /**
-     * Writes a batch whose dimension fits the collection's, or is the first.
+     * Writes a batch. Its dimension must match the collection's, unless it is the first batch.
      *
      * @return the ids of the rows, in row order
-     * @throws LynseException                 InvalidArgument: refused, nothing was changed
-     * @throws CollectionUnavailableException if it is, or becomes so now
+     * @throws LynseException InvalidArgument if the batch is rejected. Nothing is changed.
+     * @throws CollectionUnavailableException if the collection is or becomes unavailable
      */
     public Ids write(Lsn lsn, RowBatch batch, long clock) {
         return state.write(lsn, batch, clock);
     }
 
-    /** Sets or lifts tombstones; unknown ids are ignored. Throws as {@link #write}. */
+    /** Sets or clears tombstones. Unknown ids are ignored. Throws the same exceptions as {@link #write}. */
     public void mark(Lsn lsn, Ids ids, boolean tombstone) {
         state.apply(lsn, () -> {
             RowTable rows = state.rows();
@@ -207,7 +211,11 @@ public final class Collection implements AutoCloseable {
         });
     }
 
-    /** Forgets the tombstoned rows for good. Throws as {@link #write}. @return how many */
+    /**
+     * Permanently removes the tombstoned rows. Throws the same exceptions as {@link #write}.
+     *
+     * @return the number of rows removed
+     */
     public long compact(Lsn lsn) {
         return state.apply(lsn, () -> {
             RowTable rows = state.settled();
@@ -219,25 +227,22 @@ public final class Collection implements AutoCloseable {
         });
     }
 
-    /**
-     * Wants another index, or none. Searches stay exact until it is built, which {@link #indexBuilt} tells.
-     * Nothing happens when the files failed: the index is asked for again when they are opened.
-     */
+    /** Sets the index to build, or none if null. Searches stay exact until {@link #indexBuilt} completes. Does nothing if the collection has failed, because the index is requested again when it is reopened. */
     public void want(@Nullable HnswIndex wanted) {
         state.run(() -> {
-            if (wanted != null) state.settled(); // so that the build begins with all rows
+            if (wanted != null) state.settled(); // Flush first, so that the build covers all rows.
             state.folds().graph(wanted != null);
             index.want(wanted, state.latest().reader());
             files.writer().maybeMerge();
         });
     }
 
-    /** Goes on with a build that a stop cut short. To be called once, when everything is applied. */
+    /** Resumes an index build that a shutdown interrupted. Call once, after log replay. */
     public void resumeIndex() {
         state.run(files.writer()::maybeMerge);
     }
 
-    /** The index that is wanted; null: none, or one that is answered exactly. */
+    /** Returns the requested HNSW index, or null if the collection uses exact search. */
     public @Nullable HnswIndex index() {
         return index.wanted();
     }
@@ -246,55 +251,55 @@ public final class Collection implements AutoCloseable {
         return index.state();
     }
 
-    /** Since this was opened. */
+    /** Returns the graph build counts since the collection was opened. */
     public GraphTally.Counts indexBuilds() {
         return index.builds();
     }
 
-    /** Completes when searches are answered by the wanted index, or never will be. Also when the collection is closed. */
+    /** Returns a future that completes when the requested index is ready, its build fails, or the collection is closed. */
     public CompletableFuture<IndexState> indexBuilt() {
         return index.built();
     }
 
-    /** After a merge: shows its result, and begins the next one if that is due now. */
+    /** Publishes the result of a merge and starts the next merge if one is due. */
     private static void merged(AtomicReference<@Nullable Collection> opened) {
         Collection collection = opened.get();
         if (collection == null) return;
         collection.state.folds().refresh();
         collection.state.run(() -> {
-            collection.index.shows(collection.state.latest().reader()); // a merge that failed changes the state, too
+            collection.index.shows(collection.state.latest().reader()); // A failed merge also changes the index state.
             collection.files.writer().maybeMerge();
         });
     }
 
-    /** Counts as of the last applied entry. For the applying thread. */
+    /** Returns the counts as of the last applied entry. Call only from the apply thread. */
     public RowCounts counts() {
         return state.counts();
     }
 
     /**
-     * The state of the last applied entry, or a newer one, retained for the caller, who closes it. Does not wait.
-     * @throws LynseException Unavailable: the files failed
+     * Returns a view that includes the last applied entry. Does not block. The caller must close the view.
+     *
+     * @throws LynseException Unavailable if the collection has failed
      */
     public View view() {
         return state.view();
     }
 
-    /** Brings every row to Lucene that is applied by now. Others go on meanwhile. */
+    /** Flushes all rows applied so far to Lucene. Reads and writes continue concurrently. */
     public void fold() {
         state.folds().run();
     }
 
-    /** Asks for a fold in the background. */
+    /** Requests a background flush. */
     public void foldSoon() {
         state.folds().foldSoon();
     }
 
     /**
-     * Folds everything and forces it to disk without making it the files that count; {@link #finishCommit} does. Nothing to
-     * do when the last commit has everything.
+     * Flushes and fsyncs all rows as the first phase of a commit. {@link #finishCommit} completes it. Does nothing if the last commit is up to date.
      *
-     * @param upTo every entry up to here is applied, here or to another collection: the commit is good up to there
+     * @param upTo the LSN that the commit covers. Every entry up to it must have been applied, to this or another collection.
      */
     public void prepareCommit(Lsn upTo) {
         commits.prepare(upTo);
@@ -304,27 +309,26 @@ public final class Collection implements AutoCloseable {
         commits.finish();
     }
 
-    /** Keeps the files of the last commit, whatever is committed or merged later; null: there is none, or the files failed. */
+    /** Protects the files of the last commit from deletion by later commits and merges. Returns null if there is no commit or the collection has failed. */
     public @Nullable CommitPin pinCommit() {
         return commits.pin();
     }
 
     /**
-     * The last entry whose effect the committed files hold, {@link Lsn#NONE} when there are none: opening needs the log from
-     * the next one on.
+     * Returns the last LSN that the committed files cover, or {@link Lsn#NONE} if there is no commit. Recovery needs the log from the next entry on.
      *
-     * @param upTo every entry up to here is applied
+     * @param upTo an LSN up to which every entry has been applied
      */
     public Lsn foldedUpTo(Lsn upTo) {
         return commits.foldedUpTo(upTo);
     }
 
-    /** LSN of the commit that a restart would find; {@link Lsn#NONE}: there is none. */
+    /** Returns the LSN of the last durable commit, or {@link Lsn#NONE} if there is none. */
     public Lsn committed() {
         return commits.held();
     }
 
-    /** Closes without a commit. Reads under way keep what they use until they end. */
+    /** Closes the collection without committing. Reads in progress keep their views until they finish. */
     @Override
     public void close() {
         state.close();

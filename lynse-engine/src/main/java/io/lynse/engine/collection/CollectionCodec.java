@@ -7,10 +7,7 @@ import io.lynse.model.ElementType;
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 
-/**
- * Lucene's own codec, and our format for the vectors. It is written under the stock name: everything but the vectors is read without
- * this program. Segments of earlier versions of it say {@code Lucene99HnswVectorsFormat} and are read by Lucene's class of that name.
- */
+/** Lucene's default codec with a custom vector format. It keeps the default codec name, so everything except the vectors is readable by stock Lucene. Segments written by older Lynse versions name {@code Lucene99HnswVectorsFormat} and are read by that Lucene class. */
 final class CollectionCodec extends Lucene104Codec {
 
     private final KnnVectorsFormat vectors;

@@ -32,13 +32,10 @@ import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.store.ReadAdvice;
 
-/**
- * The Lucene index of one collection. Nothing is committed unless we say so: what was added after the last commit is in the
- * log, and a commit without its LSN would be counted twice by the replay.
- */
+/** The Lucene index of one collection. Commits are always explicit. Changes since the last commit are in the log, so replay would apply them twice if Lucene committed them without recording their LSN. */
 final class CollectionFiles implements AutoCloseable {
 
-    /** Lucene gathers vectors on the heap until it writes a segment, and a few collections may do so at once. */
+    /** Lucene buffers vectors on the heap until it writes a segment, and several collections may do so at the same time. */
     private static final double BUFFER_MIB = Math.clamp(Runtime.getRuntime().maxMemory() / 8 >> 20, 4, 64);
 
     private final Path path;
@@ -59,17 +56,18 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /**
-     * Opens the index, or begins an empty one when there is no commit.
-     * @param elements how segments store the vectors that are written from now on
-     * @param owner    told of every merge
-     * @throws IOException or RuntimeException on damage
+     * Opens the index, or creates an empty one if there is no commit.
+     *
+     * @param elements the element type for newly written segments
+     * @param owner notified of every merge
+     * @throws IOException if the files are corrupt. Corruption can also cause a RuntimeException.
      */
     static CollectionFiles open(Path path, ElementType elements, GraphBuilds builds, GraphMerges.Owner owner) throws IOException {
-        AtomicFile.makeDirectory(path); // Lucene forces what is in it, not its name
+        AtomicFile.makeDirectory(path); // Lucene syncs the directory's contents, but not its entry in the parent.
         var mapped = new MMapDirectory(path);
         var directory = new CheckedDirectory(mapped);
         try {
-            // The vectors are read from end to end: let the kernel read ahead.
+            // Vectors are scanned sequentially, so enable kernel read-ahead.
             mapped.setReadAdvice((name, context) -> Optional.of(ReadAdvice.NORMAL));
             boolean exists = DirectoryReader.indexExists(directory);
             var tally = new GraphTally();
@@ -118,44 +116,48 @@ final class CollectionFiles implements AutoCloseable {
         return merges;
     }
 
-    /** What the commit said that the index was opened from. */
+    /** Returns the user data of the commit from which the index was opened. */
     CommitData found() {
         return found;
     }
 
-    /** A reader of everything written so far. The caller closes it. */
+    /** Opens a reader over everything written so far. The caller must close it. */
     DirectoryReader read() throws IOException {
         return DirectoryReader.open(writer, true, false);
     }
 
-    /** Of the reader's large files and small ones. */
+    /** Returns the total size of the reader's files. */
     long bytes(DirectoryReader reader) throws IOException {
         return Integrity.bytes(directory, reader);
     }
 
-    /** Forces the files of a reader to disk, which a commit would do, too, but with everybody waiting for it. */
+    /** Fsyncs the reader's files. A commit would do this too, but while holding the collection lock. */
     void force(DirectoryReader reader) throws IOException {
         List<String> names = reader.getIndexCommit().getFileNames().stream().filter(name -> !name.startsWith(IndexFileNames.SEGMENTS)).toList();
         directory.sync(names);
     }
 
-    /** First half of a commit: forces the files to disk, without making them the ones that count. */
+    /** Runs the first phase of a commit, which fsyncs the files without publishing the commit. */
     void prepareCommit(CommitData data) throws IOException {
         writer.setLiveCommitData(data.toMap().entrySet());
         writer.prepareCommit();
     }
 
-    /** Second half: an atomic rename. */
+    /** Runs the second phase of a commit, which is an atomic rename. */
     void finishCommit() throws IOException {
         writer.commit();
     }
 
-    /** Keeps the files of the last commit. There must be one. */
+    /** Protects the files of the last commit from deletion. A commit must exist. */
     IndexCommit pin() throws IOException {
         return commits.snapshot();
     }
 
-    /** The files of a pinned commit with the checksums that they end in. Also when this is closed. @param folder in front of their names */
+    /**
+     * Lists the files of a pinned commit with their footer checksums. Also works after {@link #close}.
+     *
+     * @param folder the prefix for the file names
+     */
     List<CheckpointFile> list(IndexCommit commit, String folder) throws IOException {
         var all = new ArrayList<CheckpointFile>();
         try (Directory pinned = new MMapDirectory(path)) {
@@ -169,13 +171,13 @@ final class CollectionFiles implements AutoCloseable {
         return all;
     }
 
-    /** Lets the files of a pinned commit go. */
+    /** Allows the files of a pinned commit to be deleted. */
     void unpin(IndexCommit commit) throws IOException {
         commits.release(commit);
         writer.deleteUnusedFiles();
     }
 
-    /** Closes without a commit. */
+    /** Closes the index without committing. */
     @Override
     public void close() throws IOException {
         try (directory) {
@@ -183,12 +185,12 @@ final class CollectionFiles implements AutoCloseable {
         }
     }
 
-    /** Makes this the one commit of a directory that nobody has open. Files that are not its own go when it is opened. */
+    /** Deletes all other commits from an index that is not open. Lucene deletes the unreferenced files on the next open. */
     static void keepOnly(Path path, long generation, Lsn logEnd) throws IOException {
         String kept = IndexFileNames.fileNameFromGeneration(IndexFileNames.SEGMENTS, "", generation);
         if (!Files.exists(path.resolve(kept))) {
             if (isAheadOf(path, logEnd)) hideCommits(path);
-            return; // opening it will tell
+            return; // Opening the collection reports the problem.
         }
         try (Stream<Path> files = Files.list(path)) {
             for (Path file : files.toList()) {
@@ -206,7 +208,7 @@ final class CollectionFiles implements AutoCloseable {
             CommitData latest = CommitData.of(SegmentInfos.readLatestCommit(directory).getUserData().entrySet());
             return latest.folded().compareTo(logEnd) > 0;
         } catch (IOException | RuntimeException unreadable) {
-            return false; // opening the collection fails too, and reports the cause
+            return false; // Opening the collection also fails, and reports the cause.
         }
     }
 
@@ -221,7 +223,7 @@ final class CollectionFiles implements AutoCloseable {
         AtomicFile.forceDirectory(path);
     }
 
-    /** Removes a directory with everything in it, also when a part is gone already. */
+    /** Deletes a directory recursively. Tolerates files that are already gone. */
     static void delete(Path path) {
         if (!Files.exists(path)) return;
         try (Stream<Path> files = Files.walk(path)) {
@@ -236,7 +238,7 @@ final class CollectionFiles implements AutoCloseable {
         config.setIndexDeletionPolicy(commits);
         config.setCodec(codec);
         config.setRAMBufferSizeMB(BUFFER_MIB);
-        config.setUseCompoundFile(false); // packing the files would cost most of a second copy
+        config.setUseCompoundFile(false); // Building a compound file would copy most of the data again.
         merges.configure(config);
         config.setMaxFullFlushMergeWaitMillis(0);
         config.setCheckPendingFlushUpdate(false);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.lucene.index.DirectoryReader;
 import org.jspecify.annotations.Nullable;
 
-/** Which index a collection wants, and how far it is. Changed under the collection's lock, read by all. */
+/** The requested index of a collection and its build progress. Modified under the collection lock and readable without it. */
 final class CollectionIndex {
 
     private final GraphMerges merges;
@@ -16,7 +16,7 @@ final class CollectionIndex {
     private volatile IndexState state;
     private volatile CompletableFuture<IndexState> built = new CompletableFuture<>();
 
-    /** @param reader of what there is */
+    /** @param reader a reader over the current segments */
     CollectionIndex(GraphMerges merges, @Nullable HnswIndex wanted, DirectoryReader reader) {
         this.merges = merges;
         this.wanted = wanted;
@@ -37,7 +37,7 @@ final class CollectionIndex {
         return merges.counts();
     }
 
-    /** Completes when searches are answered by the wanted index, or never will be; with the state at that moment. */
+    /** Returns a future that completes with the index state when the requested index is ready or will never be. */
     CompletableFuture<IndexState> built() {
         return built.copy();
     }
@@ -45,11 +45,15 @@ final class CollectionIndex {
     void want(@Nullable HnswIndex index, DirectoryReader reader) {
         wanted = index;
         merges.want(index == null ? null : index.graph());
-        if (built.isDone()) built = new CompletableFuture<>(); // else who waits for the one before waits for this one now
+        if (built.isDone()) built = new CompletableFuture<>(); // Otherwise, callers that wait for the previous index now wait for this one.
         shows(reader);
     }
 
-    /** Searches use this reader from now on. @return whether it brought what was waited for */
+    /**
+     * Updates the index state for a newly published reader.
+     *
+     * @return whether more rows are now covered by a graph
+     */
     boolean shows(DirectoryReader reader) {
         long linked = state.linked();
         IndexState now = merges.state(reader);
@@ -58,7 +62,7 @@ final class CollectionIndex {
         return now.linked() > linked;
     }
 
-    /** Nobody waits for a collection that is gone. */
+    /** Releases callers that are waiting for the index. */
     void close() {
         built.complete(state);
     }

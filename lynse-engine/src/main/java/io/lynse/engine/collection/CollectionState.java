@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a collection is at the moment: its rows, the view that shows them, and whether it answers at all. Everything changes under one
- * lock; the view and the reason of a failure are read without it.
- */
+/** The mutable state of a collection: its rows, the published view and any failure. One lock guards all changes. The view and the failure are read without the lock. */
 final class CollectionState implements FoldCycle.Owner {
 
     private static final Logger log = LoggerFactory.getLogger(CollectionState.class);
@@ -49,7 +46,7 @@ final class CollectionState implements FoldCycle.Owner {
 
     private int dimension;
     private Layers published;
-    private @Nullable RowTable table; // from the first row on
+    private @Nullable RowTable table; // Null until the first row is written.
     private boolean closed;
     private volatile View view;
     private volatile @Nullable CollectionUnavailableException failure;
@@ -88,7 +85,7 @@ final class CollectionState implements FoldCycle.Owner {
         return segments;
     }
 
-    /** The last entry whose effect is shown. */
+    /** Returns the LSN of the published view. */
     Lsn applied() {
         return view.lsn();
     }
@@ -101,18 +98,22 @@ final class CollectionState implements FoldCycle.Owner {
         return table == null ? view.counts() : table.counts();
     }
 
-    /** The current view, not retained. */
+    /** Returns the current view without retaining it. */
     View latest() {
         return view;
     }
 
-    /** The current view, retained for the caller. @throws LynseException Unavailable */
+    /**
+     * Returns the current view, retained for the caller.
+     *
+     * @throws LynseException Unavailable if the collection has failed
+     */
     View view() {
         while (true) {
             CollectionUnavailableException broken = failure;
             if (broken != null) throw unavailable(broken);
             View current = view;
-            if (current.retain()) return current; // if not, another was published meanwhile
+            if (current.retain()) return current; // Retaining fails if a newer view was published concurrently.
         }
     }
 
@@ -127,7 +128,7 @@ final class CollectionState implements FoldCycle.Owner {
             if (table == null) {
                 dimension = batch.vectors().dimension();
                 table = new RowTable(dimension, elementType, shared.chunks(), published, view.counts());
-                publish(); // its layers
+                publish(); // Publish the new table's layers.
             }
             return isHuge ? segments.writeThrough(settled(table), batch, clock) : table.write(batch, clock);
         });
@@ -137,7 +138,12 @@ final class CollectionState implements FoldCycle.Owner {
         T run() throws IOException;
     }
 
-    /** Applies one entry and shows what it did. @throws LynseException refused; @throws CollectionUnavailableException */
+    /**
+     * Applies one entry and publishes the result.
+     *
+     * @throws LynseException if the entry is rejected
+     * @throws CollectionUnavailableException if the collection is or becomes unavailable
+     */
     <T> T apply(Lsn lsn, Change<T> change) {
         lock.lock();
         try {
@@ -154,7 +160,7 @@ final class CollectionState implements FoldCycle.Owner {
             throw failed(broken);
         } catch (InternalError unreadable) {
             throw failed(new UnreadablePage(unreadable));
-        } catch (Error broken) { // no memory, say: half of the entry may be in the rows, and no checkpoint must take them for whole
+        } catch (Error broken) { // For example, out of memory. The entry may be partially applied, so no checkpoint may include these rows.
             failed(broken);
             throw broken;
         } finally {
@@ -162,7 +168,7 @@ final class CollectionState implements FoldCycle.Owner {
         }
     }
 
-    /** See {@link Collection#scrub}. Without the lock, and without a view, which would keep memory. */
+    /** See {@link Collection#scrub}. Holds neither the lock nor a view, because a view would keep the memtable in memory. */
     boolean scrub(Scrub scrub) {
         DirectoryReader reader;
         int rowDimension;
@@ -181,14 +187,14 @@ final class CollectionState implements FoldCycle.Owner {
             });
             return false;
         } catch (IOException | AlreadyClosedException unreadable) {
-            if (failure == null) log.atWarn().addKeyValue("collection", id).setCause(unreadable).log("files not read again to the end, the next pass tries again");
+            if (failure == null) log.atWarn().addKeyValue("collection", id).setCause(unreadable).log("scrub could not read all files; the next pass will retry");
             return false;
         } catch (InternalError unreadable) {
             run(() -> {
                 throw new UnreadablePage(unreadable);
             });
             return false;
-        } catch (RuntimeException misread) { // what is no longer what was written may fit no format
+        } catch (RuntimeException misread) { // Decoding corrupt data can throw any exception.
             run(() -> {
                 throw misread;
             });
@@ -212,7 +218,7 @@ final class CollectionState implements FoldCycle.Owner {
         void run() throws IOException;
     }
 
-    /** Does something with the lock; nothing when the collection failed or is closed. */
+    /** Runs a step under the lock. Does nothing if the collection has failed or is closed. */
     void run(Step step) {
         lock.lock();
         try {
@@ -238,7 +244,7 @@ final class CollectionState implements FoldCycle.Owner {
         }
     }
 
-    /** With the lock: everything applied is in Lucene when this returns. */
+    /** Flushes all applied rows to Lucene and returns the table. Requires the lock. */
     @Nullable RowTable settled() {
         folds.run();
         if (failure != null) throw failure;
@@ -261,13 +267,17 @@ final class CollectionState implements FoldCycle.Owner {
             published.release();
             files.close();
         } catch (IOException broken) {
-            log.atWarn().addKeyValue("collection", id).setCause(broken).log("collection not closed cleanly");
+            log.atWarn().addKeyValue("collection", id).setCause(broken).log("failed to close collection cleanly");
         } finally {
             lock.unlock();
         }
     }
 
-    /** A read found what cannot be. @return what to tell the reader */
+    /**
+     * Fails the collection because a read found corruption.
+     *
+     * @return the exception to throw to the reader
+     */
     LynseException damaged(IOException found) {
         lock.lock();
         try {
@@ -298,7 +308,7 @@ final class CollectionState implements FoldCycle.Owner {
         failed(broken instanceof InternalError unreadable ? new UnreadablePage(unreadable) : broken);
     }
 
-    /** Shows what is applied, with one write. */
+    /** Publishes the applied state with a single volatile write. */
     private void publish(Lsn lsn) {
         Layers now = table == null ? published : table.layers();
         Layers before = published;
@@ -323,8 +333,8 @@ final class CollectionState implements FoldCycle.Owner {
     private CollectionUnavailableException failed(Throwable broken) {
         if (broken instanceof CollectionUnavailableException known) return known;
         var reason = new CollectionUnavailableException(
-                "collection " + id + " is unavailable on this node, because its files in " + files.path() + " failed: " + broken.getMessage()
-                        + (DiskFull.is(broken) ? "; it is opened again when the disk has room" : "; restart the node to read them again"), broken);
+                "collection " + id + " is unavailable on this node: cannot use its files in " + files.path() + ": " + broken.getMessage()
+                        + (DiskFull.is(broken) ? "; it will be reopened when the disk has free space" : "; restart the node to reopen it"), broken);
         failure = reason;
         folds.forget();
         log.atError().addKeyValue("collection", id).addKeyValue("path", files.path()).setCause(broken).log("collection unavailable");

@@ -8,10 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How what is applied to a collection becomes the files that a restart finds, in two halves, while reads and writes go on. What it
- * must do with the collection's lock is short: {@link Commits} knows what.
- */
+/** Commits a collection in two phases while reads and writes continue. Most of the I/O happens outside the collection lock. {@link Commits} holds the state that the lock guards. */
 final class CommitCycle {
 
     private final CollectionState state;
@@ -53,22 +50,22 @@ final class CommitCycle {
         return state.locked(() -> commits.covered(state.failure() == null ? upTo : Lsn.NONE, state.applied()));
     }
 
-    /** LSN of the commit that a restart would find; {@link Lsn#NONE}: there is none. */
+    /** Returns the LSN of the last durable commit, or {@link Lsn#NONE} if there is none. */
     Lsn held() {
         return state.locked(commits::held);
     }
 
-    /** Most of a commit's work, outside the lock: under it writes would wait for the disk. */
+    /** Flushes and fsyncs outside the lock, so that writes do not wait for most of the commit's I/O. */
     private void forceAhead() {
         if (state.failure() != null || !state.locked(() -> commits.wanted(state.applied()))) return;
         state.folds().run();
         View written = state.latest();
-        if (state.failure() != null || !written.retain()) return; // a later fold has come between, or the end: the commit does all by itself
+        if (state.failure() != null || !written.retain()) return; // The collection failed, was closed or flushed again. The commit syncs the files itself.
         try (written) {
             files.force(written.reader());
         } catch (IOException | RuntimeException broken) {
             state.run(() -> {
-                throw broken; // unless the collection was closed meanwhile
+                throw broken; // Ignored if the collection was closed concurrently.
             });
         }
     }

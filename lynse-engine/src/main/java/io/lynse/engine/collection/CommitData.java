@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Lucene commit says of itself, in its user data.
+ * The metadata stored in the user data of a Lucene commit.
  *
- * @param folded the last entry whose effect on the collection the commit holds
+ * @param folded the LSN of the last entry that the commit covers
  */
 record CommitData(Lsn folded, RowCounts counts) {
 

@@ -8,10 +8,7 @@ import java.util.List;
 import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How far the files are that a restart would find, and the two halves in which they go further. Guarded by the collection's
- * lock.
- */
+/** Tracks the last durable commit of a collection and any two-phase commit in progress. Guarded by the collection lock. */
 final class Commits {
 
     private final CollectionFiles files;
@@ -21,7 +18,7 @@ final class Commits {
     private @Nullable Lsn prepared;
     private boolean rebuilt;
 
-    /** @param applied what the collection held when it was opened */
+    /** @param applied the collection's applied LSN when it was opened */
     Commits(CollectionFiles files, Lsn applied) {
         this.files = files;
         this.any = files.found() != CommitData.NOTHING;
@@ -29,17 +26,17 @@ final class Commits {
         this.covered = applied;
     }
 
-    /** Whether a commit of what is applied would be news. One that was not finished is finished first. */
+    /** Returns whether there are changes to commit. Returns false while a prepared commit is unfinished. */
     boolean wanted(Lsn applied) {
         return prepared == null && (!any || rebuilt || applied.compareTo(committed) > 0);
     }
 
-    /** The same rows lie in files worth more than those committed: a graph was built. */
+    /** Records that a graph was built. The new files are worth committing even though the rows are unchanged. */
     void rebuilt() {
         rebuilt = true;
     }
 
-    /** Everything up to {@code upTo} must be in the writer. */
+    /** Prepares a commit. All entries up to {@code upTo} must have been flushed to the writer. */
     void prepare(Lsn upTo, RowCounts counts) throws IOException {
         files.prepareCommit(new CommitData(upTo, counts));
         prepared = upTo;
@@ -54,22 +51,21 @@ final class Commits {
         any = true;
     }
 
-    /** Keeps the files of the last commit, whatever is committed later; null: there is none. */
+    /** Protects the files of the last commit from deletion. Returns null if there is no commit. */
     @Nullable IndexCommit pin() throws IOException {
         return any ? files.pin() : null;
     }
 
-    /** The last entry whose effect the files hold; {@link Lsn#NONE}: there are none. */
+    /** Returns the LSN of the last commit, or {@link Lsn#NONE} if there is none. */
     Lsn held() {
         return any ? committed : Lsn.NONE;
     }
 
     /**
-     * The entry up to which the files lack nothing: none between that of their commit and this one concerned the collection. Never less than what was
-     * answered before, as the log may have let go of all up to there since.
+     * Returns the LSN up to which the committed files are complete. It can exceed the commit's LSN if no later entry affected this collection. The result never decreases, because the log may have been trimmed up to an earlier result.
      *
-     * @param upTo    every entry up to here is applied; {@link Lsn#NONE}: nobody can tell
-     * @param applied the last one that concerned the collection
+     * @param upTo an LSN up to which every entry has been applied, or {@link Lsn#NONE} if unknown
+     * @param applied the last entry that affected this collection
      */
     Lsn covered(Lsn upTo, Lsn applied) {
         if (!any) return Lsn.NONE;

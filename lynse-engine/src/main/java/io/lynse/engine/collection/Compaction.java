@@ -9,14 +9,19 @@ import java.util.ArrayList;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.Term;
 
-/** Forgets tombstoned rows. They are gone for every later view; their bytes go when Lucene merges the segments. */
+/** Removes tombstoned rows. Later views do not contain them, and Lucene reclaims their space when it merges the segments. */
 final class Compaction {
 
     private static final int TERMS_AT_ONCE = 10_000;
 
     private Compaction() {}
 
-    /** @param segments everything that was applied before; @return rows removed */
+    /**
+     * Deletes all tombstoned rows from the index.
+     *
+     * @param segments the segments, which must contain every applied entry
+     * @return the number of rows removed
+     */
     static long deleteTombstoned(IndexWriter writer, SegmentSet segments) throws IOException {
         long removed = 0;
         var terms = new ArrayList<Term>();

@@ -14,33 +14,32 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the recent rows of one collection come to Lucene, over and over:
+ * Flushes the memtable of one collection to Lucene. A flush has five steps:
  * <ol>
- *   <li>the active table is frozen, and an empty one takes its place;
- *   <li>the frozen rows are written to Lucene;
- *   <li>the new segments are opened;
- *   <li>the rows in them are found that the active table speaks for by now;
- *   <li>a view of the new segments without the frozen table is published.
+ * <li>Freeze the active memtable and replace it with an empty one.
+ * <li>Write the frozen rows to Lucene.
+ * <li>Open the new segments.
+ * <li>Find the documents in them that the active memtable has overridden since step 1.
+ * <li>Publish a view with the new segments and without the frozen memtable.
  * </ol>
- * The first and the last step take the collection's lock, and of the fourth what came late. All else goes on beside writes and reads.
- * A fold runs on a thread of the node's, or on that of whoever needs it done; at most one at a time.
+ * Only the first step, the last step and the end of step 4 hold the collection lock. The rest runs concurrently with reads and writes. A flush runs on a background thread, or on the thread of a caller that needs it done. At most one flush runs at a time.
  */
 final class FoldCycle implements RecentBudget.Holder {
 
-    /** The collection, asked with its lock. */
+    /** The collection being flushed. All methods are called under its lock. */
     interface Owner {
-        /** Null: no row was ever inserted. */
+        /** Returns the rows, or null if no row was ever inserted. */
         @Nullable RowTable rows();
 
         boolean isOpen();
 
-        /** Shows the layers as they are now. */
+        /** Publishes a view of the current layers. */
         void publish();
 
         void fail(Throwable broken);
     }
 
-    /** Slots that may be left for the step with the lock: a look-up takes microseconds. */
+    /** The maximum number of slots left to resolve under the lock. Each lookup takes microseconds. */
     private static final int LATE_SLOTS = 64;
 
     private final Owner owner;
@@ -51,7 +50,7 @@ final class FoldCycle implements RecentBudget.Holder {
     private boolean folding;
     private boolean asked;
     private boolean freezeAsked;
-    private boolean again; // when the fold under way has ended
+    private boolean again; // Flush again when the current flush ends.
     private boolean timed;
     private boolean graph;
 
@@ -63,12 +62,12 @@ final class FoldCycle implements RecentBudget.Holder {
         this.folds = folds;
     }
 
-    /** Whether the collection is searched by a graph. With the lock. */
+    /** Sets whether the collection has a graph index. Requires the lock. */
     void graph(boolean searchedByGraph) {
         graph = searchedByGraph;
     }
 
-    /** After every applied entry, with the lock. */
+    /** Schedules a flush if one is due. Called under the lock after each applied entry. */
     void applied() {
         RowTable rows = owner.rows();
         if (rows == null) return;
@@ -98,7 +97,7 @@ final class FoldCycle implements RecentBudget.Holder {
         }
     }
 
-    /** Before an entry is applied, with the lock: waits while the active table holds far more than a fold takes. */
+    /** Applies backpressure: blocks while the active memtable is far above the flush thresholds. Called under the lock before each entry is applied. */
     void awaitRoom() {
         for (RowTable rows = owner.rows(); rows != null && owner.isOpen() && isFull(rows.active()); rows = owner.rows()) {
             if (!folding) ask(true);
@@ -106,23 +105,23 @@ final class FoldCycle implements RecentBudget.Holder {
         }
     }
 
-    /** Folds everything, whether it waits or is under way. With the lock nobody sees a state in between; without it all goes on. */
+    /** Waits for any running flush, then flushes the remaining rows. If the caller holds the lock, no other writer sees an intermediate state. Otherwise, writes continue concurrently. */
     void run() {
         run(FoldObserver.NONE, true);
     }
 
-    /** Shows what merges made of the segments, without a fold. Without the lock. */
+    /** Publishes the results of merges without flushing. Call without the lock. */
     void refresh() {
         run(FoldObserver.NONE, false);
     }
 
-    /** With the lock: the collection failed or is being closed, and nobody needs to wait for its rows any more. */
+    /** Releases the memory budget and wakes waiting writers after the collection has failed or started closing. Requires the lock. */
     void forget() {
         folds.budget().report(this, 0);
         changed.signalAll();
     }
 
-    /** With the lock, after the collection was closed: returns when no fold is under way. */
+    /** Waits for any running flush after the collection was closed. Requires the lock. */
     void end() {
         forget();
         while (folding) await();
@@ -132,7 +131,11 @@ final class FoldCycle implements RecentBudget.Holder {
         return folds.limits().full(active.size(), active.bytes());
     }
 
-    /** Puts one run in line, if there is none. @param freeze whether it is to fold recent rows, too */
+    /**
+     * Queues a background run unless one is already queued.
+     *
+     * @param freeze whether the run should also flush the memtable
+     */
     private void ask(boolean freeze) {
         freezeAsked |= freeze;
         if (asked) return;
@@ -262,7 +265,7 @@ final class FoldCycle implements RecentBudget.Holder {
         applied();
     }
 
-    /** With the lock, which others have meanwhile. */
+    /** Waits for a state change. Requires the lock, and releases it while waiting. */
     private void await() {
         folds.observer().awaited();
         changed.awaitUninterruptibly();

@@ -13,28 +13,26 @@ import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.store.Directory;
 
-/**
- * Whether the large files of a commit are what was written: each ends in a checksum of all its bytes, which Lucene looks at only when it
- * merges. The small ones are checked whenever they are read, see {@link CheckedDirectory}.
- */
+/** Verifies the data files of a commit. Each file ends with a checksum of its contents, which Lucene itself verifies only when it merges. {@link CheckedDirectory} verifies the small metadata files whenever they are read. */
 final class Integrity {
 
     private static final int ROWS_AT_ONCE = 1024;
 
     private Integrity() {}
 
-    /** Of the files that the reader's commit names. */
+    /** Returns the total size of the files in the reader's commit. */
     static long bytes(Directory directory, DirectoryReader reader) throws IOException {
-        if (reader.leaves().isEmpty()) return 0; // it may name a commit that was not made yet
+        if (reader.leaves().isEmpty()) return 0; // The reader may refer to a commit that does not exist yet.
         long bytes = 0;
         for (String name : reader.getIndexCommit().getFileNames()) bytes += directory.fileLength(name);
         return bytes;
     }
 
     /**
-     * Reads every byte.
-     * @param given up as soon as this says so
-     * @throws CorruptIndexException naming the first file that is damaged
+     * Verifies the checksum of every file, which reads every byte.
+     *
+     * @param givenUp stops the check when it returns true
+     * @throws CorruptIndexException naming the first corrupt file
      */
     static void check(DirectoryReader reader, BooleanSupplier givenUp) throws IOException {
         for (LeafReaderContext leaf : reader.leaves()) {
@@ -44,9 +42,10 @@ final class Integrity {
     }
 
     /**
-     * Holds every stored row against its hash.
-     * @param givenUp given up as soon as this says so
-     * @throws CorruptIndexException if a row is not what was written
+     * Verifies every stored row against its hash.
+     *
+     * @param givenUp stops the check when it returns true
+     * @throws CorruptIndexException if a row is corrupt
      */
     static void checkRows(SegmentSet stored, BooleanSupplier givenUp) throws IOException {
         for (LuceneSegment segment : stored.segments()) {
@@ -58,12 +57,16 @@ final class Integrity {
         }
     }
 
-    /** @throws CorruptIndexException if the files hold other numbers of rows than their commit says */
+    /**
+     * Verifies the row and tombstone counts.
+     *
+     * @throws CorruptIndexException if the counts in the files differ from those in the commit data
+     */
     static void check(Path path, SegmentSet stored, RowCounts counts) throws IOException {
         long tombstones = stored.segments().stream().mapToLong(LuceneSegment::tombstoneCount).sum();
         if (stored.reader().numDocs() != counts.rows() || tombstones != counts.tombstones()) {
             throw new CorruptIndexException(
-                    "the files hold " + stored.reader().numDocs() + " rows and " + tombstones + " tombstones, the commit says "
+                    "the files contain " + stored.reader().numDocs() + " rows and " + tombstones + " tombstones, but the commit records "
                             + counts.rows() + " and " + counts.tombstones(), path.toString());
         }
     }

@@ -7,7 +7,7 @@ import io.lynse.engine.memtable.SegmentSet;
 import java.io.IOException;
 import org.apache.lucene.index.CorruptIndexException;
 
-/** Finds where the rows lie in new segments that the active table speaks for. For one thread. */
+/** Builds the overlay for new segments by locating the documents that the active memtable overrides. Not thread-safe. */
 final class Masks {
 
     private final SegmentSet segments;
@@ -21,17 +21,21 @@ final class Masks {
         overlay = new Overlay(segments, 0);
     }
 
-    /** Slots that are not looked up yet. */
+    /** Returns the number of slots that are not resolved yet. */
     int left(RecentSnapshot active) {
         return active.slots() - done;
     }
 
-    /** Looks up the slots that are new since the last time. @throws IOException if a row is not in Lucene that must be */
+    /**
+     * Resolves the slots added since the previous call.
+     *
+     * @throws IOException if an overridden row is missing from Lucene
+     */
     void take(RecentSnapshot active) throws IOException {
         for (; done < active.slots(); done++) {
             if (!active.isBelow(done)) continue;
             if (!lookup.find(active.key(done))) {
-                throw new CorruptIndexException("a row that was folded is not there: " + active.key(done), segments.reader().toString());
+                throw new CorruptIndexException("flushed row is missing from the segments: " + active.key(done), segments.reader().toString());
             }
             overlay.overDoc(lookup.segment(), lookup.doc(), done);
         }

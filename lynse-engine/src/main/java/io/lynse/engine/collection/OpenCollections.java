@@ -32,11 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The collections of this node by id, and their folders: one each, named by the id, so nothing that a client sends ever
- * becomes a path. One that cannot be opened is kept with its reason and does not stop the others. Collections come and go on
- * the applying thread; lookups are for all.
- */
+/** The collections of this node, by id. Each has a directory named after its id, so client input never becomes a path. A collection that cannot be opened is recorded with its error and does not affect the others. Collections are added and removed on the apply thread, and any thread may look them up. */
 public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OpenCollections.class);
@@ -52,7 +48,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     private final long verifyAtOnceBytes;
     private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
     private final Map<CollectionId, Broken> broken = new ConcurrentHashMap<>();
-    private final Map<CollectionId, Lsn> behind = new ConcurrentHashMap<>(); // opened again with what their files hold, and not yet given what is applied
+    private final Map<CollectionId, Lsn> behind = new ConcurrentHashMap<>(); // Reopened collections that have not replayed the log yet.
     private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
@@ -67,7 +63,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return root.resolve(id.toString());
     }
 
-    /** @param folded the files hold every entry up to here; {@link Lsn#NONE}: there may be none */
+    /** @param folded the LSN up to which the files contain all entries. If it is {@link Lsn#NONE}, the files need not exist. */
     public void open(CollectionRecord record, Lsn folded) {
         CollectionId id = record.info().id();
         try {
@@ -81,13 +77,13 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     @Override
     public void markUnavailable(CollectionId id, Lsn folded, CollectionUnavailableException why) {
-        broken.put(id, new Broken(why, folded)); // first: who looks for it must not be told that there is none
+        broken.put(id, new Broken(why, folded)); // Record this first, so that a concurrent lookup does not report NotFound.
         Collection was = open.remove(id);
         if (was != null) was.close();
         log.atError().addKeyValue("collection", id).addKeyValue("path", folder(id)).setCause(why).log("collection unavailable");
     }
 
-    /** Whether a collection answers nothing because its files found no room on the disk. */
+    /** Returns whether any collection is unavailable because the disk was full. */
     public boolean anyWantsRoom() {
         return open.values().stream().anyMatch(found -> DiskFull.is(found.failure())) || broken.values().stream().anyMatch(found -> DiskFull.is(found.why));
     }
@@ -111,34 +107,38 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             open(record, folded);
             if (open.containsKey(id)) broken.remove(id);
             held = Collections.min(List.of(held, new StoredCollection(id, record.created()).covered(appliedLsn(id))));
-            log.atInfo().addKeyValue("collection", id).addKeyValue("folded_lsn", folded).log("collection opened again, the disk has room");
+            log.atInfo().addKeyValue("collection", id).addKeyValue("folded_lsn", folded).log("reopened collection after disk space was freed");
         }
         return held;
     }
 
-    /** What was opened again cannot get what it lacks: without it it must neither be read nor written to files. */
+    /** Makes the reopened collections unavailable because log replay failed. Their state is incomplete, so it must not be read or committed. */
     public void leftBehind(Throwable why) {
         behind.forEach((id, folded) -> {
-            if (open.containsKey(id)) markUnavailable(id, folded, new CollectionUnavailableException("its files end at LSN " + folded + " and the log does not give what follows: " + why.getMessage(), why));
+            if (open.containsKey(id)) markUnavailable(id, folded, new CollectionUnavailableException("its files end at LSN " + folded + " and the later log entries cannot be read: " + why.getMessage(), why));
         });
         behind.clear();
     }
 
-    /** What was opened again has everything that is applied: it may be read. */
+    /** Makes the reopened collections readable after log replay has finished. */
     public void caughtUp() {
         behind.clear();
     }
 
-    /** For a read: never of a state that lacks what was acknowledged. @throws LynseException as {@link #get} */
+    /**
+     * Returns a collection for reading. It never returns one that lacks acknowledged writes.
+     *
+     * @throws LynseException the same errors as {@link #get}
+     */
     public Collection toRead(CollectionId id) {
-        Collection found = get(id); // first: it may be opened again at this moment
+        Collection found = get(id); // Look it up first, because it may be reopened concurrently.
         if (behind.containsKey(id)) {
-            throw new LynseException(new LynseError.Unavailable("collection " + id + " is being opened again, after the disk was full", RETRY_AFTER));
+            throw new LynseException(new LynseError.Unavailable("collection " + id + " is being reopened after the disk was full", RETRY_AFTER));
         }
         return found;
     }
 
-    /** The collection's index is wanted as its record says now. */
+    /** Requests the index that the collection's catalog record specifies. */
     public void index(CollectionRecord record) {
         Collection found = open.get(record.info().id());
         if (found != null) found.want(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
@@ -168,7 +168,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return !dropped.isEmpty();
     }
 
-    /** Deletes the folders of collections that are not in the catalog on disk: what a crash left of dropped or of new ones. */
+    /** Deletes the directories of collections that are not in the catalog on disk. A crash can leave them behind after a drop or a create. */
     public void deleteStrays(CatalogImage persisted) {
         if (!Files.isDirectory(root)) return;
         Set<String> known = persisted.records().stream().map(record -> record.info().id().toString()).collect(Collectors.toSet());
@@ -179,17 +179,17 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         }
     }
 
-    /** @throws LynseException NotFound; Unavailable with the reason */
+    /** @throws LynseException NotFound, or Unavailable with the reason */
     public Collection get(CollectionId id) {
         Collection found = open.get(id);
         if (found != null) return found;
         Broken why = broken.get(id);
-        if (why == null && closed) throw new LynseException(new LynseError.Unavailable("the node is stopping, or its copy is being replaced", RETRY_AFTER));
+        if (why == null && closed) throw new LynseException(new LynseError.Unavailable("the node is stopping, or its data is being replaced", RETRY_AFTER));
         if (why == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
         throw new LynseException(new LynseError.Unavailable(reason(id, why), RETRY_AFTER), why.why);
     }
 
-    /** Whether its files failed or not; null: it was never opened, given up or dropped. */
+    /** Returns an open collection, even if it has failed. Returns null if it was never opened, was marked unavailable or was dropped. */
     @Nullable Collection find(CollectionId id) {
         return open.get(id);
     }
@@ -210,7 +210,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return DiskFull.is(why) || isStarved(why) ? null : unavailableReason(id);
     }
 
-    /** Why a collection answers nothing until this process is started again; null: none is like that. */
+    /** Returns the reason for a collection that is unavailable until the process restarts, or null if there is none. */
     public @Nullable String starved() {
         for (Collection each : open.values()) {
             if (isStarved(each.failure())) return unavailableReason(each.id());
@@ -218,7 +218,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return broken.entrySet().stream().filter(each -> isStarved(each.getValue().why)).findFirst().map(each -> reason(each.getKey(), each.getValue())).orElse(null);
     }
 
-    /** There was no memory for it, say: its files have all that they had. */
+    /** Returns whether the cause is a JVM error such as out of memory, which leaves the files intact. */
     private static boolean isStarved(@Nullable CollectionUnavailableException why) {
         return why != null && why.getCause() instanceof Error;
     }
@@ -227,12 +227,12 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return List.copyOf(open.values());
     }
 
-    /** Those whose files are still being looked at. */
+    /** Returns the collections whose checksums are still being verified. */
     public List<CollectionId> verifying() {
         return open.values().stream().filter(Collection::isVerifying).map(Collection::id).toList();
     }
 
-    /** Looks at the checksums of the large ones in the background, one after the other. */
+    /** Verifies the checksums of the large collections in the background, one at a time. */
     public void verify(TaskGroup tasks) {
         List<Collection> large = open.values().stream().filter(Collection::isVerifying).toList();
         if (large.isEmpty()) return;
@@ -281,7 +281,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     @Override
     public void close() {
-        closed = true; // before: who looks for one must not be told that there is none
+        closed = true; // Set this first, so that a concurrent lookup does not report NotFound.
         open.values().forEach(Collection::close);
         open.clear();
         indexing.close();
@@ -289,9 +289,9 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     private static String reason(CollectionId id, Broken broken) {
         String remedy = DiskFull.is(broken.why)
-                ? "; it is opened again when the disk has room"
-                : isStarved(broken.why) ? "; restart the node to read its files again"
-                : "; its files are left as they are: restore the directory of the node from a copy, or drop the collection; the others are served";
+                ? "; it will be reopened when the disk has free space"
+                : isStarved(broken.why) ? "; restart the node to reopen it"
+                : "; its files were left unchanged and other collections are still served; restore the node's data directory from a backup, or drop the collection";
         return "collection " + id + " is unavailable on this node: " + broken.why.getMessage() + remedy;
     }
 
@@ -299,7 +299,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         try {
             Collection.delete(folder);
         } catch (RuntimeException failure) {
-            log.atWarn().addKeyValue("path", folder).setCause(failure).log("folder of a dropped collection not deleted, the next start tries again");
+            log.atWarn().addKeyValue("path", folder).setCause(failure).log("failed to delete the directory of a dropped collection; the next startup will retry");
         }
     }
 }

@@ -25,17 +25,13 @@ import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The applied state of a collection's rows, as layers: the active table over the frozen one, if there is one, over what Lucene has.
- * Conditions are decided here, from applied state alone, and a batch is refused before anything of it is written. Guarded by the
- * collection's lock.
+ * The applied rows of a collection, in layers: the active memtable, an optional frozen memtable, and the Lucene segments. Write conditions are evaluated here from applied state only, and a batch is rejected before any of its rows is written. Guarded by the collection lock.
  *
- * <p>Whether an id is there is asked from the top down. Last comes a term look-up in every segment, a microsecond each: an integer
- * above the largest one ever stored is new without it, and so are most others of which an {@link IdFilter} knows that they are. After a
- * start there is none until somebody asks; it is made behind the next entries.
+ * <p>An id lookup checks the layers from newest to oldest. The last step is a term lookup in every segment, at about a microsecond each. That step is skipped for an integer id above the largest one ever stored, and for most other new ids through an {@link IdFilter}. After a restart, the filter is built in the background when a lookup first needs it.
  */
 final class RowTable {
 
-    /** The version of a row that the active table would replace. */
+    /** The version of a row in a lower layer, which a write to the active memtable would override. */
     private record Below(boolean tombstoned, long clock, int place, int frozenSlot, int segment, int doc) {}
 
     private final int dimension;
@@ -45,12 +41,15 @@ final class RowTable {
     private Layers layers;
     private RecentTable active;
     private @Nullable RowLookup lookup;
-    private volatile @Nullable IdFilter filter; // read by the folding thread, which alone makes the next
+    private volatile @Nullable IdFilter filter; // Also read by the flush thread, which is the only thread that builds a new filter.
     private volatile boolean filterWanted;
 
     private final RowTally tally;
 
-    /** @param stored without recent rows; @param counts of what is stored */
+    /**
+     * @param stored the layers without any memtable
+     * @param counts the counts of the stored rows
+     */
     RowTable(int dimension, ElementType elementType, ChunkPool chunks, Layers stored, RowCounts counts) {
         this.dimension = dimension;
         this.elementType = elementType;
@@ -73,7 +72,7 @@ final class RowTable {
         return tally.counts();
     }
 
-    /** To be published after every change of them; who publishes releases those before. */
+    /** Returns the current layers. After each change, the caller must publish them and release the previous ones. */
     Layers layers() {
         return layers;
     }
@@ -86,21 +85,23 @@ final class RowTable {
         return active;
     }
 
-    /** Of all rows that Lucene has not, about. */
+    /** Returns the approximate size of all unflushed rows. */
     long recentBytes() {
         Layer frozen = layers.frozen();
         return (active.size() == 0 ? 0 : active.bytes()) + (frozen == null ? 0 : frozen.rows().bytes());
     }
 
-    /** The active table is frozen and an empty one takes its place. */
+    /** Freezes the active memtable and replaces it with an empty one. */
     void freeze() {
         active = newTable();
         layers = layers.frozen(active);
     }
 
     /**
-     * What was frozen is in Lucene. Takes over the reference to the reader.
-     * @param masks of the active table over it; @param ids a filter of what is there; null: still none
+     * Replaces the frozen memtable with the flushed segments. Takes ownership of the reader reference.
+     *
+     * @param masks the active memtable's overlay on the new segments
+     * @param ids the Bloom filter for the new segments, or null if there is none yet
      */
     void folded(SegmentSet next, Overlay masks, @Nullable IdFilter ids) {
         layers = layers.folded(next, masks);
@@ -108,34 +109,34 @@ final class RowTable {
         lookup = null;
     }
 
-    /** The filter that fits what a fold or merge brings. Not under the lock, but by one thread at a time. */
+    /** Returns the Bloom filter for the segments that a flush or merge produced. Called without the lock, by one thread at a time. */
     @Nullable IdFilter filterOf(SegmentSet next, @Nullable Layer frozen) throws IOException {
         IdFilter known = filter;
         if (known != null) return known.grown(next, frozen == null ? null : frozen.rows());
         return filterWanted ? IdFilter.of(next) : null;
     }
 
-    /** Null: none. */
+    /** Returns the Bloom filter, or null if there is none. */
     @Nullable IdFilter filter() {
         return filter;
     }
 
-    /** Whether a filter would have been of use. */
+    /** Returns whether a lookup needed the Bloom filter and it has not been built yet. */
     boolean lacksFilter() {
         return filterWanted && filter == null;
     }
 
-    /** Tombstoned rows were removed from Lucene. */
+    /** Records that tombstoned rows were removed from Lucene. */
     void compacted(long removed) {
         tally.compacted(removed);
     }
 
     /**
-     * Writes a batch of at least one row, whose dimension fits and that {@link io.lynse.model.BatchRules} accepts.
+     * Writes a batch. It must be non-empty, have the table's dimension and pass {@link io.lynse.model.BatchRules}.
      *
-     * @param clock of the order stamp of rows that are new
+     * @param clock the clock value for the order stamps of new rows
      * @return the ids of the rows, in row order
-     * @throws LynseException InvalidArgument: refused, nothing was changed
+     * @throws LynseException InvalidArgument if the batch is rejected. Nothing is changed.
      */
     Ids write(RowBatch batch, long clock) throws IOException {
         Ids ids = accepted(batch);
@@ -143,19 +144,16 @@ final class RowTable {
         return ids;
     }
 
-    /** Where rows go that are too many to wait as recent ones. */
+    /** Receives the parts of a batch that is too large for the memtable. */
     interface Sink {
         void take(RecentSnapshot rows) throws IOException;
     }
 
-    /**
-     * As {@link #write}, but the rows go to Lucene in parts, and no view shows any of them until {@link #folded}. Everything else must be
-     * folded before.
-     */
+    /** Like {@link #write}, but sends the rows directly to Lucene in parts. They become visible only after {@link #folded}. All earlier rows must already be flushed. */
     Ids writeThrough(RowBatch batch, long clock, int partRows, Sink sink) throws IOException {
         Ids ids = accepted(batch);
         RecentTable shown = active;
-        filter = null; // it would have to hear of the rows
+        filter = null; // These rows bypass the filter, so it must be rebuilt.
         filterWanted = true;
         for (int from = 0; from < batch.count(); from += partRows) {
             RecentTable part = newTable();
@@ -173,7 +171,7 @@ final class RowTable {
     }
 
     private Ids accepted(RowBatch batch) throws IOException {
-        if (batch.vectors().dimension() != dimension) throw new IllegalStateException("a batch of another dimension came this far");
+        if (batch.vectors().dimension() != dimension) throw new IllegalStateException("batch dimension does not match the collection");
         Ids ids = batch.ids() == null ? generate(batch.count()) : batch.ids();
         if (batch.kind() == WriteKind.ADD && batch.ids() != null) refuseExisting(ids);
         return ids;
@@ -185,7 +183,7 @@ final class RowTable {
         tally.stamped(clock);
     }
 
-    /** Sets or lifts the tombstones of the ids that exist. */
+    /** Sets or clears the tombstones of existing rows. Unknown ids are ignored. */
     void mark(Ids ids, boolean tombstone) throws IOException {
         for (int row = 0; row < ids.size(); row++) {
             int slot = active.find(ids, row);
@@ -222,7 +220,7 @@ final class RowTable {
         active.write(slot, batch.vectors(), vectors, row, fields);
     }
 
-    /** Opens a slot over the row, which keeps its stamp. */
+    /** Opens a memtable slot that overrides an existing row. The row keeps its order stamp. */
     private int open(Ids ids, int row, Below below) {
         int slot = active.open(ids, row, true, below.clock, below.place);
         if (below.frozenSlot != RecentSnapshot.ABSENT) layers.overlay().overFrozen(below.frozenSlot, slot);
@@ -230,7 +228,7 @@ final class RowTable {
         return slot;
     }
 
-    /** The row under the active table, which has no slot for it; null: there is none. */
+    /** Finds a row in the layers below the active memtable, which must have no slot for it. Returns null if the row does not exist. */
     private @Nullable Below below(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
         int slot = frozen == null ? RecentSnapshot.ABSENT : frozen.rows().find(ids, row);
@@ -245,7 +243,7 @@ final class RowTable {
                 found.segment(), found.doc());
     }
 
-    /** Fields of the row under the active table, which must be there: those of the frozen version if it has its own, else Lucene's. */
+    /** Returns the fields of a row that must exist below the active memtable. They come from the frozen memtable if it stores them, and otherwise from Lucene. */
     private byte[] fieldsBelow(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
         int slot = frozen == null ? RecentSnapshot.ABSENT : frozen.rows().find(ids, row);
@@ -254,7 +252,7 @@ final class RowTable {
             if (!frozen.rows().leavesRow(version)) return frozen.rows().fields(version);
         }
         RowLookup found = lookUp(ids, row);
-        if (found == null) throw new IOException("the row " + ids.get(row) + " is marked and not stored");
+        if (found == null) throw new IOException("row " + ids.get(row) + " has a tombstone change in the memtable but is missing from the segments");
         return found.rows().fields(found.doc());
     }
 
@@ -268,11 +266,11 @@ final class RowTable {
 
     private Ids generate(int count) {
         long first = counts().maxId() + 1;
-        if (first < 0 || first > Long.MAX_VALUE - count) throw refused("no integer id is left above " + tally.largestIntId());
+        if (first < 0 || first > Long.MAX_VALUE - count) throw refused("no unused integer id remains above " + tally.largestIntId());
         return Ids.range(first, count);
     }
 
-    /** The row in Lucene, whatever recent rows say of it; null: there is none. */
+    /** Finds a row in Lucene, ignoring the memtables. Returns null if it is not there. */
     private @Nullable RowLookup lookUp(Ids ids, int row) throws IOException {
         if (segments().segments().isEmpty()) return null;
         BytesRef key;
@@ -293,7 +291,7 @@ final class RowTable {
         return in.find(key) ? in : null;
     }
 
-    /** What a batch takes as recent rows, about. */
+    /** Estimates the memtable memory that a batch needs. */
     static long bytesOf(RowBatch batch, ElementType elementType) {
         return RecentTable.bytesOf(batch.count(), batch.vectors().dimension(), elementType, batch.fields().bytes().remaining());
     }

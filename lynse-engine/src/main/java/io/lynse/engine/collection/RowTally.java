@@ -4,7 +4,7 @@ import io.lynse.engine.row.RowCounts;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 
-/** {@link RowCounts} in the making. */
+/** A mutable version of {@link RowCounts}. */
 final class RowTally {
 
     private long rows;
@@ -50,7 +50,7 @@ final class RowTally {
         tombstones += tombstone ? 1 : -1;
     }
 
-    /** Tombstoned rows are gone for good. */
+    /** Records that tombstoned rows were permanently removed. */
     void compacted(long removed) {
         rows -= removed;
         tombstones -= removed;

@@ -13,10 +13,7 @@ import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.store.ChecksumIndexInput;
 import org.apache.lucene.store.Directory;
 
-/**
- * Reads what is in Lucene again, at a pace: every file against the checksum that it ends in, then every row against its hash. The files of
- * the reader are kept meanwhile, also those that a merge has replaced.
- */
+/** Verifies the flushed data of a collection at a limited rate: first each file against its footer checksum, then each row against its hash. The reader keeps its files open for the whole pass, including those that a merge replaces. */
 final class Scrub {
 
     private static final int BYTES_AT_ONCE = 1 << 20;
@@ -29,8 +26,10 @@ final class Scrub {
     }
 
     /**
-     * @return false: it was given up
-     * @throws org.apache.lucene.index.CorruptIndexException if something is not what was written
+     * Runs one pass.
+     *
+     * @return false if the pass was cancelled
+     * @throws org.apache.lucene.index.CorruptIndexException if a file or row is corrupt
      */
     boolean run(DirectoryReader reader, int dimension, ElementType elements) throws IOException {
         for (LeafReaderContext leaf : reader.leaves()) {
@@ -51,7 +50,7 @@ final class Scrub {
             for (long at = 0; at < end; at += BYTES_AT_ONCE) {
                 long upTo = Math.min(end, at + BYTES_AT_ONCE);
                 if (!pace.take(upTo - at)) return false;
-                file.seek(upTo); // which reads what lies between
+                file.seek(upTo); // Seeking reads and checksums the skipped bytes.
             }
             CodecUtil.checkFooter(file);
         }

@@ -10,33 +10,34 @@ import io.lynse.model.RowBatch;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the rows of one collection to Lucene and opens the segments that come of it. For one fold, or one huge batch, at a time. */
+/** Writes the rows of one collection to Lucene and opens the resulting segments. Handles one flush or one oversized batch at a time. */
 final class SegmentWriter {
 
     private final CollectionFiles files;
     private final FoldLimits limits;
-    private @Nullable RowDocument document; // used again, for every row
+    private @Nullable RowDocument document; // Reused for every row.
 
     SegmentWriter(CollectionFiles files, FoldLimits limits) {
         this.files = files;
         this.limits = limits;
     }
 
-    /** Without the collection's lock: the frozen rows do not change. */
+    /** Writes the frozen memtable. It is immutable, so the collection lock is not needed. */
     void writeFrozen(RowTable rows) throws IOException {
         Layer frozen = rows.layers().frozen();
-        if (frozen == null) throw new IllegalStateException("nothing is frozen");
+        if (frozen == null) throw new IllegalStateException("there is no frozen memtable");
         Fold.into(files.writer(), frozen.rows(), document(rows));
     }
 
-    /** What was written so far. The caller releases it. */
+    /** Opens the segments written so far. The caller must release them. */
     SegmentSet open(RowTable rows) throws IOException {
         return rows.segments().refreshed(files.writer(), rows.dimension());
     }
 
     /**
-     * With the lock, and everything folded: writes a batch straight to Lucene that is larger than all recent rows of the node may be.
-     * @throws io.lynse.error.LynseException InvalidArgument: refused, nothing was changed
+     * Writes a batch that exceeds the node's memtable budget directly to Lucene. Requires the lock, and all earlier rows must be flushed.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if the batch is rejected. Nothing is changed.
      */
     Ids writeThrough(RowTable rows, RowBatch batch, long clock) throws IOException {
         long partRows = Math.max(1, limits.bytes() * batch.count() / RowTable.bytesOf(batch, rows.elementType()));
@@ -46,7 +47,7 @@ final class SegmentWriter {
         return ids;
     }
 
-    /** With the lock, and everything folded: reads Lucene anew. */
+    /** Reopens the segments. Requires the lock, and all rows must be flushed. */
     void reopen(RowTable rows) throws IOException {
         SegmentSet next = open(rows);
         var masks = new Masks(next);

@@ -2,10 +2,10 @@ package io.lynse.engine.collection;
 
 import java.io.IOException;
 
-/** The disk did not give a page of a mapped file, which the JVM tells by an {@link InternalError}. Here it is a failure of the files like any other. */
+/** An I/O error while reading a memory-mapped file. The JVM reports it as an {@link InternalError}, and this wrapper lets callers handle it like any other I/O error. */
 final class UnreadablePage extends IOException {
 
     UnreadablePage(InternalError told) {
-        super("the disk does not give a part of the collection's files", told);
+        super("I/O error while reading a memory-mapped collection file", told);
     }
 }

@@ -3,13 +3,13 @@ package io.lynse.engine.collection;
 import io.lynse.engine.memtable.View;
 import java.io.IOException;
 
-/** Whether the checksums of the files were looked at from which a collection was opened, and the looking, which takes long. */
+/** Tracks whether the files from which a collection was opened have been verified, and runs that slow verification. */
 final class Verification {
 
     private final CollectionState state;
     private volatile boolean done;
 
-    /** @param done when they were looked at before it was opened */
+    /** @param done whether the files were already verified during open */
     Verification(CollectionState state, boolean done) {
         this.state = state;
         this.done = done;

@@ -1,4 +1,4 @@
-/** Life of one collection: open, apply, read, checkpoint, close. */
+/** The lifecycle of one collection: open, apply, read, flush, checkpoint and close. */
 @NullMarked
 package io.lynse.engine.collection;
 

@@ -4,22 +4,23 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 
-/**
- * Looks at the clock once in so many steps, of which each takes some nanoseconds: a single row may hold a text of any length, and a thread that
- * goes on after the deadline is missed by others. For use by one thread.
- */
+/** Enforces a deadline during filter evaluation. It counts steps of a few nanoseconds each and reads the clock periodically. Checking once per row is not enough, because a row can contain a string of any length, and a thread that runs past its deadline delays other requests. Not thread-safe. */
 final class Effort {
 
     private static final int STEPS_PER_LOOK = 1 << 16;
 
     private final Deadline deadline;
-    private int left; // none at first: a deadline may have passed before anything begins
+    private int left; // Starts at zero, so that the first step detects an expired deadline.
 
     Effort(Deadline deadline) {
         this.deadline = deadline;
     }
 
-    /** @throws LynseException DeadlineExceeded */
+    /**
+     * Counts steps and checks the deadline when enough have accumulated.
+     *
+     * @throws LynseException DeadlineExceeded if the deadline has passed
+     */
     void spend(int steps) {
         left -= steps;
         if (left < 0) look();
@@ -27,12 +28,12 @@ final class Effort {
 
     private void look() {
         if (deadline.passed()) {
-            throw new LynseException(new LynseError.DeadlineExceeded("the filter had not looked at all rows in time: use a simpler one, or allow more time"));
+            throw new LynseException(new LynseError.DeadlineExceeded("filter evaluation timed out: simplify the filter or increase the timeout"));
         }
         left = STEPS_PER_LOOK;
     }
 
-    /** The same text, of which every character that is read takes so many steps. */
+    /** Wraps a string so that each character read counts as the given number of steps. */
     CharSequence watched(String text, int steps) {
         return new Watched(text, steps);
     }

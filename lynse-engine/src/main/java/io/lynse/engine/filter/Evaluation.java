@@ -25,17 +25,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an expression comes to for one row, as SQL has it: a field that the row lacks is null, what is made of null is null, and a
- * condition that is null is not fulfilled. Values of different kinds are different, and neither is less. Arrays and objects are only ever
- * asked what they hold, and whether they are there.
+ * Evaluates an expression for one row with SQL's three-valued logic. A missing field is null, an operation on null gives null, and a null condition does not match. Values of different types are unequal and unordered. Arrays and objects support only containment and null tests.
  *
- * @param fields by place
- * @param effort told of whatever grows with a text or an array
+ * @param fields the row's values, indexed like the filter's field names
+ * @param effort charged for all work that grows with the length of a string or array
  */
 record Evaluation(@Nullable Object[] fields, Effort effort) {
 
-    private static final int ARITHMETIC_STEPS = 8; // its numbers may have thousands of digits
-    private static final int SHORT_STEPS = 1 << 16; // a millisecond or less, which nobody need watch
+    private static final int ARITHMETIC_STEPS = 8; // Operands can have thousands of digits.
+    private static final int SHORT_STEPS = 1 << 16; // At most about a millisecond, which needs no deadline checks in between.
 
     boolean isTrue(Expression condition) {
         return Boolean.TRUE.equals(of(condition));
@@ -48,7 +46,7 @@ record Evaluation(@Nullable Object[] fields, Effort effort) {
             case Field(int place) -> fields[place];
             case Compared compared -> compared(compared);
             case Between(Expression value, Expression low, Expression high) -> {
-                // Found out once: where such are nested it would be twice as much work for each.
+                // Evaluate the value only once. Otherwise, nested BETWEENs would take exponential time.
                 Expression once = value instanceof Numeral ? value : new Constant(of(value));
                 yield all(List.of(new Compared(once, Comparison.AT_LEAST, low), new Compared(once, Comparison.AT_MOST, high)), true);
             }
@@ -82,7 +80,7 @@ record Evaluation(@Nullable Object[] fields, Effort effort) {
         };
     }
 
-    /** Each character takes up to as many steps as the pattern has. */
+    /** Matches a regular expression. Each character costs up to one step per instruction of the pattern. */
     private boolean matches(String text, Pattern pattern) {
         int steps = pattern.programSize();
         boolean isShort = (long) text.length() * steps <= SHORT_STEPS;
@@ -90,7 +88,7 @@ record Evaluation(@Nullable Object[] fields, Effort effort) {
         return pattern.matcher(isShort ? text : effort.watched(text, steps)).find();
     }
 
-    /** Whether all are so; null: none is otherwise, but of some nobody knows. */
+    /** Evaluates AND if {@code expected} is true, and OR if it is false. Returns null if no operand decides the result and at least one is null. */
     private @Nullable Boolean all(List<Expression> conditions, boolean so) {
         Boolean result = so;
         for (Expression condition : conditions) {
@@ -125,7 +123,7 @@ record Evaluation(@Nullable Object[] fields, Effort effort) {
         };
     }
 
-    /** By characters, of which those beyond the 16 bits of a char are the last. */
+    /** Compares by code point, so supplementary characters sort after all others. */
     private int compared(String a, String b) {
         int length = Math.min(a.length(), b.length());
         effort.spend(length);

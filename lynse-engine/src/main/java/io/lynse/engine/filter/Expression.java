@@ -5,27 +5,27 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a client wrote behind {@code where}, as a tree. {@link Evaluation} says what each case comes to. Values are of the types of {@link io.lynse.model.field.Fields#toMap}. */
+/** The syntax tree of a {@code where} condition. {@link Evaluation} defines the semantics of each node. Values have the types that {@link io.lynse.model.field.Fields#toMap} returns. */
 sealed interface Expression {
 
     record Constant(@Nullable Object value) implements Expression {}
 
-    /** A text that reads as a number: beside a number it is one. */
+    /** A string literal that parses as a number. It acts as a number when it is compared with one. */
     record Numeral(String text, Number number) implements Expression {}
 
-    /** @param place of its name in {@link Filter#names} */
+    /** @param place the index of the field's name in {@link Filter#names} */
     record Field(int place) implements Expression {}
 
     record Compared(Expression left, Comparison by, Expression right) implements Expression {}
 
     record Between(Expression value, Expression low, Expression high) implements Expression {}
 
-    /** @param options as {@link Numbers#key} makes them comparable */
+    /** @param options the listed values, normalized with {@link Numbers#key} */
     record Listed(Expression value, Set<Object> options, boolean orNull) implements Expression {}
 
     record Like(Expression text, Wildcards pattern) implements Expression {}
 
-    /** A part of the text matches. */
+    /** Tests whether the pattern matches any part of the string. */
     record Regexp(Expression text, Pattern pattern) implements Expression {}
 
     record Absent(Expression value) implements Expression {}
@@ -42,7 +42,11 @@ sealed interface Expression {
 
     record Call(Function function, List<Expression> arguments) implements Expression {}
 
-    /** @param conditions each with the value of the same place; the first that is true decides */
+    /**
+     * A {@code CASE} expression.
+     *
+     * @param conditions the conditions. The first true one selects the value with the same index.
+     */
     record Choice(List<Expression> conditions, List<Expression> values, Expression otherwise) implements Expression {}
 
     enum Comparison {

@@ -32,16 +32,16 @@ import org.antlr.v4.runtime.Token;
 import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the tree of one condition out of what the parser read. For one use. */
+/** Builds the {@link Expression} tree of one condition from its parse tree. Each instance is used once. */
 final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
-    /** Each is one deeper than the one before. */
+    /** Limits arithmetic operations, because each one makes the tree one level deeper. */
     private static final int ARITHMETIC_MAX = 200;
 
-    /** Fields and constants, which are looked at for every row. What {@code IN} lists is no more than one. */
+    /** Limits the fields and constants that are evaluated for every row. An {@code IN} list counts as at most one. */
     private static final int VALUES_MAX = 2_000;
 
-    /** Of all regular expressions together, as RE2/J compiles them: it takes up to so many for each character of a text. */
+    /** Limits the total RE2/J program size of all regular expressions. Matching takes up to this many steps per character. */
     private static final int PATTERN_STEPS_MAX = 10_000;
 
     private static final Constant NULL = new Constant(null);
@@ -51,7 +51,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     private int patternSteps;
     private int values;
 
-    /** The fields that were met, by their places. */
+    /** Returns the referenced field names, in index order. */
     List<String> names() {
         return List.copyOf(names);
     }
@@ -90,7 +90,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
             case WhereParser.BetweenContext test -> negated(test.NOT(), new Between(value, visit(test.operand(0)), visit(test.operand(1))));
             case WhereParser.LikeContext test -> negated(test.NOT(), new Like(value, like(test.TEXT().getSymbol())));
             case WhereParser.RegexpContext test -> negated(test.NOT(), new Regexp(value, regexp(test.TEXT().getSymbol())));
-            default -> throw new IllegalStateException("no test: " + predicate.getText());
+            default -> throw new IllegalStateException("unknown predicate: " + predicate.getText());
         };
     }
 
@@ -135,7 +135,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
             case "TEXT", "VARCHAR", "STRING" -> Function.TO_TEXT;
             case "INTEGER", "INT", "BIGINT" -> Function.TO_INTEGER;
             case "REAL", "DOUBLE", "FLOAT" -> Function.TO_REAL;
-            default -> throw refused(cast.NAME().getSymbol(), "there is TEXT, INTEGER and REAL, and no type " + cast.NAME());
+            default -> throw refused(cast.NAME().getSymbol(), "unknown type " + cast.NAME() + "; supported types are TEXT, INTEGER and REAL");
         };
         return new Call(function, List.of(visit(cast.operand())));
     }
@@ -144,10 +144,10 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     public Expression visitCall(WhereParser.CallContext call) {
         String name = call.NAME().getText().toUpperCase(Locale.ROOT);
         Function function = Arrays.stream(Function.values()).filter(each -> each.isCalled && each.name().equals(name)).findFirst()
-                .orElseThrow(() -> refused(call.getStart(), "there is no function " + call.NAME() + ", only " + Arrays.stream(Function.values())
+                .orElseThrow(() -> refused(call.getStart(), "unknown function " + call.NAME() + "; supported functions are " + Arrays.stream(Function.values())
                         .filter(each -> each.isCalled).map(Enum::name).collect(Collectors.joining(", "))));
         int given = call.operand().size();
-        if (given < 1 || given > function.argumentsMax) throw refused(call.getStart(), name + " does not take " + given + " values");
+        if (given < 1 || given > function.argumentsMax) throw refused(call.getStart(), name + " does not accept " + given + " arguments");
         return new Call(function, all(call.operand()));
     }
 
@@ -164,11 +164,11 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     }
 
     private void count(Token value) {
-        if (++values > VALUES_MAX) throw refused(value, "it looks at more than " + VALUES_MAX + " values; IN (...) takes any number");
+        if (++values > VALUES_MAX) throw refused(value, "the filter has more than " + VALUES_MAX + " fields and constants; use IN (...) for long lists");
     }
 
     private List<Expression> all(List<? extends ParserRuleContext> parts) {
-        var expressions = new ArrayList<Expression>(parts.size()); // no stream: its frames would count where conditions are nested
+        var expressions = new ArrayList<Expression>(parts.size()); // A stream would use more stack frames for nested conditions.
         for (ParserRuleContext part : parts) expressions.add(visit(part));
         return List.copyOf(expressions);
     }
@@ -177,7 +177,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         return not == null ? condition : new Not(condition);
     }
 
-    /** Parts with a sign between each two. */
+    /** Builds a left-associative chain from operands separated by operators. */
     private Expression leftToRight(ParserRuleContext whole, List<? extends ParserRuleContext> parts) {
         Expression result = visit(parts.getFirst());
         for (int i = 1; i < parts.size(); i++) {
@@ -193,7 +193,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     }
 
     private Expression arithmetic(Token at, Expression left, Operation operation, Expression right) {
-        if (++operations > ARITHMETIC_MAX) throw refused(at, "at most " + ARITHMETIC_MAX + " numbers can be computed");
+        if (++operations > ARITHMETIC_MAX) throw refused(at, "the filter has more than " + ARITHMETIC_MAX + " arithmetic operations");
         return new Arithmetic(left, operation, right);
     }
 
@@ -207,8 +207,8 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         boolean orNull = false;
         for (WhereParser.OptionContext each : given) {
             Object option = value(each.literal());
-            if (each.literal().getStart() != each.getStart()) { // there is a sign before it
-                if (!(option instanceof Number number)) throw refused(each.getStart(), "that is no number");
+            if (each.literal().getStart() != each.getStart()) { // The literal has a minus sign.
+                if (!(option instanceof Number number)) throw refused(each.getStart(), "a minus sign must be followed by a number");
                 option = Numbers.minus(0L, number);
             }
             Number numeral = option instanceof String text ? Numbers.read(text) : null;
@@ -228,7 +228,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
             case WhereParser.TEXT -> unquoted(start);
             default -> {
                 Number number = Numbers.read(literal.getText());
-                if (number == null) throw refused(start, "no field holds such a number");
+                if (number == null) throw refused(start, "the number is out of range");
                 yield number;
             }
         };
@@ -238,7 +238,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         try {
             Pattern pattern = Patterns.compile(unquoted(token));
             patternSteps += pattern.programSize();
-            if (patternSteps > PATTERN_STEPS_MAX) throw refused(token, "its regular expressions are too large together");
+            if (patternSteps > PATTERN_STEPS_MAX) throw refused(token, "the filter's regular expressions are too large in total");
             return pattern;
         } catch (PatternSyntaxException wrong) {
             throw refused(token, String.valueOf(wrong.getMessage()));
@@ -251,7 +251,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         return new Wildcards(pattern);
     }
 
-    /** Without the quotes around it; two within are one. */
+    /** Removes the enclosing quotes and unescapes doubled quotes. */
     private static String unquoted(Token token) {
         String quoted = token.getText();
         String quote = quoted.substring(0, 1);

@@ -18,10 +18,10 @@ import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/** A filter in the form in which Lucene's cache asks for the documents of a segment. */
+/** Adapts a filter to Lucene's {@code Weight} interface, so that the query cache can store its matches per segment. */
 final class FieldsWeight extends ConstantScoreWeight {
 
-    private static final float COST = 100; // of a look at one row's fields, in what Lucene counts as simple steps
+    private static final float COST = 100; // The cost of evaluating one row, in Lucene's unit of simple operations.
 
     private final Filter filter;
     private final Deadline deadline;
@@ -33,7 +33,7 @@ final class FieldsWeight extends ConstantScoreWeight {
         this.deadline = deadline;
     }
 
-    /** Whether somebody wanted the documents from here, and not from the cache. */
+    /** Returns whether a scorer was requested from this weight, which indicates a cache miss. */
     boolean isAsked() {
         return asked;
     }
@@ -42,7 +42,7 @@ final class FieldsWeight extends ConstantScoreWeight {
     public ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
         asked = true;
         BinaryDocValues fields = segment.reader().getBinaryDocValues(RowDocument.FIELDS);
-        if (fields == null) throw new CorruptIndexException("its rows have no " + RowDocument.FIELDS, segment.toString());
+        if (fields == null) throw new CorruptIndexException("segment has no doc values for field " + RowDocument.FIELDS, segment.toString());
         Filter.Matcher matcher = filter.matcher(deadline);
         var rows = new TwoPhaseIterator(fields) {
             @Override
@@ -64,10 +64,10 @@ final class FieldsWeight extends ConstantScoreWeight {
         return true;
     }
 
-    /** The name under which the cache keeps what a filter came to: the same text means the same. */
+    /** The cache key of a filter. Filters with the same text are equal. */
     private static final class FieldsQuery extends Query implements Accountable {
 
-        private static final long BYTES = 64; // beside the text
+        private static final long BYTES = 64; // Overhead in addition to the text.
 
         private final Condition text;
 

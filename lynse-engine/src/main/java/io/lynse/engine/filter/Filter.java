@@ -20,15 +20,15 @@ import org.antlr.v4.runtime.tree.ParseTreeListener;
 import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
-/** A condition that was understood, and can be asked about rows. Immutable. */
+/** A parsed {@code where} condition that can be evaluated against rows. Immutable. */
 public final class Filter {
 
-    /** Rules of the grammar within each other: seven to a pair of parentheses, one more to a NOT. */
+    /** The maximum nesting of grammar rules. A pair of parentheses takes seven levels, and a NOT takes one. */
     private static final int DEPTH_MAX = 400;
 
     private static final int REASON_MAX = 200;
 
-    /** What one row takes beside its texts and arrays. */
+    /** The fixed cost of one row, excluding its strings and arrays. */
     private static final int ROW_STEPS = 64;
 
     private final Condition text;
@@ -41,7 +41,11 @@ public final class Filter {
         this.condition = condition;
     }
 
-    /** @throws LynseException InvalidArgument, which says where it makes no sense */
+    /**
+     * Parses a condition.
+     *
+     * @throws LynseException InvalidArgument with the position of the error
+     */
     public static Filter of(Condition condition) {
         var lexer = new WhereLexer(CharStreams.fromString(condition.text()));
         lexer.removeErrorListeners();
@@ -55,17 +59,17 @@ public final class Filter {
         return new Filter(condition, builder.names(), root);
     }
 
-    /** What the client wrote. */
+    /** Returns the condition as the client wrote it. */
     Condition text() {
         return text;
     }
 
-    /** @param deadline that ends it: nobody waits then, and others wait for the thread */
+    /** @param deadline when to abort, so that an abandoned request does not occupy the thread */
     Matcher matcher(Deadline deadline) {
         return new Matcher(deadline);
     }
 
-    /** Asks about one row after the other. For use by one thread. */
+    /** Evaluates the filter against one row at a time. Not thread-safe. */
     final class Matcher {
 
         private final FieldPicker picker = new FieldPicker(names);
@@ -76,8 +80,10 @@ public final class Filter {
         }
 
         /**
-         * @param fields holds the row's fields as they are stored, from {@code from} on
-         * @throws LynseException DeadlineExceeded
+         * Returns whether a row matches.
+         *
+         * @param fields a buffer that contains the row's encoded fields, starting at {@code from}
+         * @throws LynseException DeadlineExceeded if the deadline has passed
          */
         boolean matches(byte[] fields, int from) {
             effort.spend(ROW_STEPS);
@@ -85,10 +91,15 @@ public final class Filter {
         }
     }
 
-    /** @param at the place of the character in the text, from 0; @param reason may quote much of the text, which would not fit into gRPC's trailers */
+    /**
+     * Creates the error for an invalid condition.
+     *
+     * @param at the zero-based position of the error in the text
+     * @param reason the explanation. It is truncated, because it may quote too much text to fit in gRPC trailers.
+     */
     static LynseException refused(int at, String reason) {
         String told = reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + " ...";
-        return new LynseException(LynseError.invalid("where", "Invalid argument: where makes no sense at character " + (at + 1) + ": " + told));
+        return new LynseException(LynseError.invalid("where", "Invalid argument: invalid where clause at character " + (at + 1) + ": " + told));
     }
 
     private static final ANTLRErrorListener REFUSING = new BaseErrorListener() {
@@ -98,14 +109,14 @@ public final class Filter {
         }
     };
 
-    /** What is nested too deeply would exhaust the stack of whoever reads or evaluates it. */
+    /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */
     private static final class DepthLimit implements ParseTreeListener {
 
         private int depth;
 
         @Override
         public void enterEveryRule(ParserRuleContext rule) {
-            if (++depth > DEPTH_MAX) throw refused(rule.getStart().getStartIndex(), "it is nested too deeply");
+            if (++depth > DEPTH_MAX) throw refused(rule.getStart().getStartIndex(), "the condition is nested too deeply");
         }
 
         @Override

@@ -24,10 +24,7 @@ import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.RoaringDocIdSet;
 
-/**
- * Finds out which rows a filter selects, by looking at all of them. The fields of a segment never change, so that what it came to there is
- * kept while it is asked for again and again: a bit or less per row. Safe for several threads.
- */
+/** Finds the rows that match a filter by scanning them, and caches the matches per segment. The fields in a segment are immutable, so cached results stay valid. They take at most one bit per row and are evicted in LRU order. Thread-safe. */
 public final class Filters {
 
     private static final int KEPT_MAX = 1_000;
@@ -44,7 +41,7 @@ public final class Filters {
     };
 
     private final LRUQueryCache kept = new LRUQueryCache(KEPT_MAX, Runtime.getRuntime().maxMemory() / HEAP_SHARE, _ -> true, 1) {
-        /** Lucene would take a bit for every document, as it does not know how few they are before. */
+        /** Always uses a Roaring bitmap. Lucene would allocate a bit per document, because it does not know in advance how few match. */
         @Override
         protected CacheAndCount cacheImpl(BulkScorer scorer, int documents) throws IOException {
             var selected = new RoaringDocIdSet.Builder(documents);
@@ -64,8 +61,9 @@ public final class Filters {
     };
 
     /**
-     * Reads the condition, and the fields of every row that there is no answer for: for a thread that computes. The caller retains the view.
-     * @throws LynseException InvalidArgument; DeadlineExceeded
+     * Parses the condition and evaluates it for all rows without a cached result. This is CPU-bound, so call it on a compute thread. The caller must keep the view retained.
+     *
+     * @throws LynseException InvalidArgument if the condition is invalid, or DeadlineExceeded
      */
     public Scope select(View view, Condition where, Deadline deadline) throws IOException {
         Filter filter = Filter.of(where);
@@ -85,7 +83,7 @@ public final class Filters {
         var fields = new FieldsWeight(filter, deadline);
         Weight cached = kept.doCache(fields, ALWAYS);
         ScorerSupplier found = cached.scorerSupplier(reader.getContext());
-        // Where another thread is just writing to the cache, it is not looked into: the second time it most likely is.
+        // Lucene bypasses the cache while another thread writes to it. A second attempt usually hits.
         if (fields.isAsked()) found = cached.scorerSupplier(reader.getContext());
         if (found != null) selected.or(found.get(Long.MAX_VALUE).iterator());
         return selected;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What can be called in a filter. Of anything that a function is not made for it makes null. */
+/** The functions available in filters. A function returns null for an argument of an unsupported type. */
 enum Function {
     LOWER(1) {
         @Override
@@ -20,7 +20,7 @@ enum Function {
             return values.getFirst() instanceof String text ? text.toUpperCase(Locale.ROOT) : null;
         }
     },
-    /** In Unicode characters. */
+    /** Returns the length in Unicode code points. */
     LENGTH(1) {
         @Override
         @Nullable Object of(List<@Nullable Object> values) {
@@ -34,7 +34,7 @@ enum Function {
             return Numbers.compare(number, 0L) < 0 ? Numbers.minus(0L, number) : number;
         }
     },
-    /** The first that is not null. */
+    /** Returns the first non-null argument. */
     COALESCE(Integer.MAX_VALUE) {
         @Override
         @Nullable Object of(List<@Nullable Object> values) {
@@ -48,7 +48,7 @@ enum Function {
             return value instanceof String || value instanceof Number || value instanceof Boolean ? value.toString() : null;
         }
     },
-    /** Cuts off what stands behind the point. */
+    /** Truncates the fractional part. */
     TO_INTEGER {
         @Override
         @Nullable Object of(List<@Nullable Object> values) {
@@ -64,10 +64,10 @@ enum Function {
         }
     };
 
-    /** Whether it has a name in filters; the others are what {@code CAST} does. */
+    /** Whether filters can call the function by name. The other functions implement {@code CAST}. */
     final boolean isCalled;
 
-    /** It takes between one and as many. */
+    /** The maximum number of arguments. The minimum is one. */
     final int argumentsMax;
 
     Function(int argumentsMax) {

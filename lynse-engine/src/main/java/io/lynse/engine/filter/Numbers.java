@@ -4,17 +4,17 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers of filters: Long, BigInteger beyond that, and finite Double. They are compared by what they are worth, whatever their type. */
+/** Arithmetic and comparison for filter numbers: Long, BigInteger outside the long range, and finite Double. Numbers compare by value, regardless of type. */
 final class Numbers {
 
-    /** Longer ones are read as a float, which loses nothing that a field could hold. */
+    /** Longer integers are parsed as doubles. No field can store them more precisely. */
     private static final int DIGITS_MAX = 40;
 
-    private static final long EXACT_MAX = 1L << 53; // as double
+    private static final long EXACT_MAX = 1L << 53; // Integers up to this magnitude are exact as doubles.
 
     private Numbers() {}
 
-    /** @return null: the text is no number, or none that a field could hold */
+    /** Parses a number. Returns null if the text is not a number or is out of range. */
     static @Nullable Number read(String text) {
         if (!text.chars().allMatch(c -> "0123456789-+.eE".indexOf(c) >= 0)) return null;
         try {
@@ -35,12 +35,12 @@ final class Numbers {
         if (isExact(a) && isExact(b)) {
             double x = a.doubleValue();
             double y = b.doubleValue();
-            return x < y ? -1 : x > y ? 1 : 0; // both zeros are one
+            return x < y ? -1 : x > y ? 1 : 0; // Treats -0.0 and 0.0 as equal.
         }
         return exact(a).compareTo(exact(b));
     }
 
-    /** Something that is equal for equal values, of numbers and all others. */
+    /** Normalizes a value so that numerically equal numbers are equal keys. Other values are returned unchanged. */
     static Object key(Object value) {
         if (!(value instanceof Double real)) return value;
         if (real != Math.rint(real)) return real;

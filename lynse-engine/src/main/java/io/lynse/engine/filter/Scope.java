@@ -6,9 +6,9 @@ import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that a read may return: all of a view, or those that a filter selects.
+ * The rows that a read may return: all rows of a view, or those that match a filter.
  *
- * @param selected one set per part of the view, in their order, whose bits are row numbers; not changed any more; null: all rows
+ * @param selected one bit set of row numbers for each part of the view, in order, or null for all rows. The sets must not be modified.
  */
 public record Scope(View view, @Nullable List<FixedBitSet> selected) {
 
@@ -16,12 +16,12 @@ public record Scope(View view, @Nullable List<FixedBitSet> selected) {
         return new Scope(view, null);
     }
 
-    /** Of the rows that lie in that part; null: all. */
+    /** Returns the selected rows of one part, or null if all rows are selected. */
     public @Nullable FixedBitSet selected(int part) {
         return selected == null ? null : selected.get(part);
     }
 
-    /** How many rows a filter selects, those included that are gone as of the view. */
+    /** Returns the number of selected rows, including those that are deleted in this view. */
     public long size() {
         return selected == null ? view.counts().rows() : selected.stream().mapToLong(FixedBitSet::cardinality).sum();
     }

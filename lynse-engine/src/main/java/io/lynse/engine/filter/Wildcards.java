@@ -2,16 +2,13 @@ package io.lynse.engine.filter;
 
 import java.util.Arrays;
 
-/**
- * A pattern of {@code LIKE}: {@code %} stands for any run of characters, {@code _} for one, and a backslash takes away what the next one means.
- * At worst it is compared with the pattern at each of its characters.
- */
+/** A {@code LIKE} pattern. {@code %} matches any sequence of characters, {@code _} matches one character, and a backslash escapes the next character. The worst-case matching time is the text length times the pattern length. */
 final class Wildcards {
 
     private static final int ANY_RUN = -1;
     private static final int ANY_ONE = -2;
 
-    private final int[] signs; // these, or a character
+    private final int[] signs; // Each token is a wildcard constant or a code point.
 
     Wildcards(String pattern) {
         int[] characters = pattern.codePoints().toArray();
@@ -31,7 +28,7 @@ final class Wildcards {
     boolean match(String text, Effort effort) {
         int sign = 0;
         int at = 0;
-        int run = -1; // the last one that was met
+        int run = -1; // Index of the most recent % token.
         int runEnd = 0;
         while (at < text.length()) {
             effort.spend(1);
@@ -42,7 +39,7 @@ final class Wildcards {
             } else if (sign < signs.length && (signs[sign] == ANY_ONE || signs[sign] == character)) {
                 sign++;
                 at += Character.charCount(character);
-            } else if (run >= 0) { // it is one character longer than it seemed
+            } else if (run >= 0) { // Backtrack: let the last % consume one more character.
                 sign = run + 1;
                 runEnd += Character.charCount(text.codePointAt(runEnd));
                 at = runEnd;

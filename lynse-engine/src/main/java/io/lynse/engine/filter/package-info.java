@@ -1,4 +1,4 @@
-/** Conditions over the fields of rows: what a client may write, what it means, and which rows fulfil it. */
+/** Filters on row fields: parsing, evaluation and caching of {@code where} conditions. */
 @NullMarked
 package io.lynse.engine.filter;
 

@@ -3,33 +3,28 @@ package io.lynse.engine.flush;
 import java.time.Duration;
 
 /**
- * When recent rows are folded without being asked for.
+ * The thresholds that trigger an automatic memtable flush.
  *
- * <p>A fold of any size costs about 15 ms of CPU and a segment, so the larger the better, for writes. For searches each recent
- * row is one more to compare. So a table is folded when it is large; or when searches have spent on it about what the fold costs, and
- * so at most twice the least that could have been spent (the ski rental rule); or when it is old.
+ * <p>Every flush costs about 15 ms of CPU and creates a segment, so writes favor large flushes. Searches favor small memtables, because they scan every memtable row. A memtable is therefore flushed when it is large, when it is old, or when searches have spent about as much time on it as a flush costs. The last rule is the ski rental strategy, which costs at most twice the optimum.
  *
- * @param rows    changes in one table, at least 1
- * @param bytes   memory of one table, at least 1
- * @param scanned rows that searches have compared in the table before it is worth a fold
- * @param delay   longest time from a change to the fold that takes it
+ * @param rows the number of changes in one memtable, at least 1
+ * @param bytes the size of one memtable, at least 1
+ * @param scanned the number of memtable rows that searches have scanned, at least 1
+ * @param delay the maximum time between a change and its flush
  */
 public record FoldLimits(int rows, long bytes, long scanned, Duration delay) {
 
-    /**
-     * 20,000 changes or 48 MiB, so that a bulk load pays little for its folds; 300,000 scanned rows, whose scan costs at 384 dimensions about
-     * as much as a fold; 5 s.
-     */
+    /** The defaults. 20,000 changes or 48 MiB keep the flush overhead of a bulk load low. Scanning 300,000 rows of 384 dimensions costs about as much as a flush. The delay is 5 s. */
     public static final FoldLimits DEFAULT = new FoldLimits(20_000, 48 << 20, 300_000, Duration.ofSeconds(5));
 
-    /** Of a collection that is searched by a graph: beside that a scan of many rows shows. */
+    /** The row threshold for a collection with a graph index, where scanning a large memtable would dominate the search time. */
     static final int GRAPH_ROWS = 1_000;
 
-    /** Entries wait once the active table holds as much as this many folds: then the disk does not keep up. */
+    /** Writes block when the active memtable reaches this multiple of the thresholds, which means that the disk is not keeping up. */
     private static final int BEHIND = 2;
 
     public FoldLimits {
-        if (rows < 1 || bytes < 1 || scanned < 1) throw new IllegalArgumentException("limits of a fold must be at least 1");
+        if (rows < 1 || bytes < 1 || scanned < 1) throw new IllegalArgumentException("flush thresholds must be at least 1");
         if (!delay.isPositive()) throw new IllegalArgumentException("delay must be positive: " + delay);
     }
 

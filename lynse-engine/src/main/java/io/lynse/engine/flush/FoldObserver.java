@@ -1,13 +1,13 @@
 package io.lynse.engine.flush;
 
-/** Told about folds in the background; a test holds them up here. */
+/** Receives events from background flushes. Tests use it to pause a flush. */
 public interface FoldObserver {
 
     FoldObserver NONE = new FoldObserver() {};
 
-    /** On the folding thread, which holds no lock. */
+    /** Called on the flush thread, with no lock held. */
     default void reached(FoldPhase phase) {}
 
-    /** Somebody waits for a fold that is under way or asked for. With the collection's lock: do not block. */
+    /** Called when a thread starts to wait for a running or queued flush. The collection lock may be held, so this must not block. */
     default void awaited() {}
 }

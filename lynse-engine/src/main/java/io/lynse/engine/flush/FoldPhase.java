@@ -1,15 +1,15 @@
 package io.lynse.engine.flush;
 
-/** How far a fold is. Between any two of them entries are applied and reads answered. */
+/** The phases of a flush. Reads and writes continue between any two phases. */
 public enum FoldPhase {
-    /** The active table is frozen and the next one has begun. */
+    /** The active memtable is frozen and a new one has replaced it. */
     FROZEN,
-    /** The frozen rows are in Lucene's writer. */
+    /** The frozen rows have been added to the Lucene writer. */
     WRITTEN,
-    /** Lucene's new segments are open, their masks not known yet. */
+    /** The new segments are open, but their overlay is not resolved yet. */
     OPENED,
-    /** The active table's masks over them are made, but for the latest entries. */
+    /** The active memtable's overlay on the new segments is resolved, except for the latest entries. */
     MASKED,
-    /** Views show the new segments instead of the frozen table. */
+    /** Views contain the new segments instead of the frozen memtable. */
     SWAPPED
 }

@@ -54,7 +54,7 @@ public final class Folds implements AutoCloseable {
         return observer;
     }
 
-    /** Folds wait while this says so: rows in memory are safe in the log, and a fold on a disk without room ends its collection. */
+    /** Postpones flushes while the condition is true. A flush on a full disk would fail its collection, and unflushed rows are safe in the log. */
     public void holdBackWhile(BooleanSupplier noRoom) {
         this.noRoom = noRoom;
     }
@@ -71,7 +71,7 @@ public final class Folds implements AutoCloseable {
         tasks.schedule(() -> soon(fold), limits.delay());
     }
 
-    /** Begins no fold any more. Those under way end by themselves, or with their collection. */
+    /** Stops starting new flushes. Running flushes finish on their own or when their collection closes. */
     @Override
     public void close() {
         tasks.close();

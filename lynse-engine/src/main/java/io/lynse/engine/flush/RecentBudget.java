@@ -8,17 +8,15 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Bounds the recent rows of all collections together, in bytes. Who would exceed the bound makes the collections fold that hold most,
- * and waits. What is larger than the bound is let in when there is nothing else.
+ * Limits the total size of all memtables on a node. A write that would exceed the limit requests a flush of the largest memtables and waits. A write that is larger than the limit is admitted when all memtables are empty.
  *
- * <p>Counted is what waits to be in Lucene. Memory that a read still holds on to afterwards is not: reads are bounded by themselves,
- * and no read may keep writes waiting.
+ * <p>Only unflushed rows count. Memory that a read still references after a flush does not, because reads have their own limits and must never block writes.
  */
 public final class RecentBudget {
 
-    /** Whoever holds recent rows. */
+    /** The owner of a memtable. */
     public interface Holder {
-        /** Asks for a fold; does not wait. */
+        /** Requests a flush without waiting for it. */
         void foldSoon();
     }
 
@@ -48,7 +46,7 @@ public final class RecentBudget {
         }
     }
 
-    /** @param bytes that the holder has now */
+    /** Records the current memtable size of a holder. */
     public void report(Holder holder, long bytes) {
         lock.lock();
         try {
@@ -64,7 +62,7 @@ public final class RecentBudget {
         }
     }
 
-    /** Waits until there is room. Without a collection's lock: folds need it. */
+    /** Blocks until the bytes fit in the budget. Call without any collection lock, because flushes need those locks. */
     public void awaitRoom(long bytes) {
         while (true) {
             List<Holder> asked;
@@ -92,7 +90,7 @@ public final class RecentBudget {
         return used == 0 || used + bytes <= bytesMax;
     }
 
-    /** Those that hold their share or more: there is always one. */
+    /** Returns the holders whose size is at least the average. The result is never empty. */
     private List<Holder> largest() {
         var largest = new ArrayList<Holder>();
         held.forEach((holder, bytes) -> {

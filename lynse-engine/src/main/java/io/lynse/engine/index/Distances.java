@@ -2,20 +2,17 @@ package io.lynse.engine.index;
 
 import io.lynse.model.Metric;
 
-/**
- * The metrics in float64, as the wire contract defines them (section 7.4): what a score <em>is</em>. The fast scans only
- * choose which rows are worth asking here. Pure; both vectors have the same length and finite components.
- */
+/** The reference implementations of the metrics, in float64. They define the scores that searches return. The fast scans only select the candidates that are scored here. All functions are pure and require two vectors of equal length with finite components. */
 public final class Distances {
 
-    /** Mean radius of the earth, metres (IUGG). */
+    /** The mean radius of the Earth in metres (IUGG). */
     private static final double EARTH_RADIUS_METRES = 6_371_008.8;
 
     private static final float BIT_ABOVE = 0.5f;
 
     private Distances() {}
 
-    /** A score of two vectors in the metric's own sense; NaN: there is none. */
+    /** Computes the score of two vectors under one metric. Returns NaN if the score is undefined. */
     @FunctionalInterface
     public interface Distance {
         double between(float[] a, float[] b);
@@ -62,7 +59,7 @@ public final class Distances {
         return sum;
     }
 
-    /** 1 - similarity; a zero vector is similar to nothing. */
+    /** Returns 1 minus the cosine similarity. The similarity to a zero vector is 0. */
     static double cosine(float[] a, float[] b) {
         return cosineDistance(innerProduct(a, b), innerProduct(a, a), innerProduct(b, b));
     }
@@ -84,7 +81,7 @@ public final class Distances {
         return differing;
     }
 
-    /** Of two empty sets 0. */
+    /** Returns the Jaccard distance, which is 0 for two empty sets. */
     static double jaccard(float[] a, float[] b) {
         int both = 0;
         int either = 0;
@@ -97,7 +94,7 @@ public final class Distances {
         return either == 0 ? 0 : 1 - (double) both / either;
     }
 
-    /** Of two empty sets 0. */
+    /** Returns the Dice distance, which is 0 for two empty sets. */
     static double dice(float[] a, float[] b) {
         int both = 0;
         int members = 0;
@@ -122,7 +119,7 @@ public final class Distances {
         return largest;
     }
 
-    /** A term 0/0 counts 0. */
+    /** Returns the Canberra distance. A 0/0 term counts as 0. */
     static double canberra(float[] a, float[] b) {
         double sum = 0;
         for (int i = 0; i < a.length; i++) {
@@ -132,7 +129,7 @@ public final class Distances {
         return sum;
     }
 
-    /** 0/0 is 0; negative components may take it anywhere, also to infinity. */
+    /** Returns the Bray-Curtis dissimilarity, treating 0/0 as 0. With negative components, the result is unbounded and can be infinite. */
     static double brayCurtis(float[] a, float[] b) {
         double differences = 0;
         double sums = 0;
@@ -143,7 +140,7 @@ public final class Distances {
         return differences == 0 && sums == 0 ? 0 : differences / sums;
     }
 
-    /** Metres between two points [longitude, latitude] in degrees; NaN out of range, or where there are not two components. */
+    /** Returns the great-circle distance in metres between two [longitude, latitude] points in degrees. Returns NaN if a coordinate is out of range or the dimension is not 2. */
     static double haversine(float[] a, float[] b) {
         if (a.length != 2 || !onEarth(a) || !onEarth(b)) return Double.NaN;
         double latitudes = Math.sin(Math.toRadians((double) b[1] - a[1]) / 2);
@@ -157,7 +154,7 @@ public final class Distances {
         return Math.abs(point[0]) <= 180 && Math.abs(point[1]) <= 90;
     }
 
-    /** 1 - Pearson correlation; a constant vector correlates with nothing. */
+    /** Returns 1 minus the Pearson correlation. The correlation with a constant vector is 0. */
     static double correlation(float[] a, float[] b) {
         double meanA = sum(a) / a.length;
         double meanB = sum(b) / b.length;
@@ -174,7 +171,7 @@ public final class Distances {
         return cosineDistance(products, squaresA, squaresB);
     }
 
-    /** Of the vectors scaled to sum 1; against a zero vector 1; NaN with a negative component. */
+    /** Returns the Hellinger distance of the vectors normalized to sum to 1. The result is 1 if either vector is zero, and NaN if a component is negative. */
     static double hellinger(float[] a, float[] b) {
         if (hasNegative(a) || hasNegative(b)) return Double.NaN;
         double sumA = sum(a);
@@ -185,7 +182,7 @@ public final class Distances {
         return Math.sqrt(Math.max(0, 1 - shared));
     }
 
-    /** Earth mover's distance of ordered bins one apart, as given: the sum over the differences of the running sums. */
+    /** Returns the earth mover's distance for ordered bins at unit spacing, without normalization. This is the sum of the absolute differences of the cumulative sums. */
     static double wasserstein(float[] a, float[] b) {
         double running = 0;
         double moved = 0;
@@ -196,10 +193,7 @@ public final class Distances {
         return moved;
     }
 
-    /**
-     * Square root of the divergence of the vectors scaled to sum 1, natural log; against a zero vector that of
-     * disjoint ones; NaN with a negative component.
-     */
+    /** Returns the square root of the Jensen-Shannon divergence (natural logarithm) of the vectors normalized to sum to 1. A zero vector counts as disjoint from every vector. The result is NaN if a component is negative. */
     static double jensenShannon(float[] a, float[] b) {
         if (hasNegative(a) || hasNegative(b)) return Double.NaN;
         double sumA = sum(a);

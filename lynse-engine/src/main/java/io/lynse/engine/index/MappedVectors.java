@@ -9,17 +9,14 @@ import org.apache.lucene.store.MemorySegmentAccessInput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The vectors of a segment as they lie in its file.
+ * Direct access to the memory-mapped vectors of a segment.
  *
- * @param elements how the components are stored
- * @param memory   row after row, as long as the segment is open; null: the file is not mapped in one piece
+ * @param elements the storage type of the components
+ * @param memory the vectors in row order, valid while the segment is open, or null if the file is not mapped contiguously
  */
 public record MappedVectors(ElementType elements, @Nullable MemorySegment memory) {
 
-    /**
-     * Vectors that say float32 and are stored in float16. They do not show their file as Lucene's own do ({@link HasIndexSlice}): Lucene's
-     * scorers would take it for float32.
-     */
+    /** Implemented by float32 vector values that are stored as float16. They must not expose their file through {@link HasIndexSlice}, because Lucene's scorers would read it as float32. */
     public interface Halves {
         @Nullable MemorySegment halves();
     }
@@ -29,7 +26,7 @@ public record MappedVectors(ElementType elements, @Nullable MemorySegment memory
         return new MappedVectors(ElementType.FLOAT32, values instanceof HasIndexSlice file ? memory(file) : null);
     }
 
-    /** What is mapped of a slice; null: not in one piece. */
+    /** Returns the mapped memory of a slice, or null if it is not contiguous. */
     public static @Nullable MemorySegment memory(HasIndexSlice file) throws IOException {
         return file.getSlice() instanceof MemorySegmentAccessInput input ? input.segmentSliceOrNull(0, input.length()) : null;
     }

@@ -6,11 +6,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The components of stored vectors: float32, or float16 in two bytes each; little-endian, at any alignment. Computing is done in float32,
- * which holds every float16 exactly.
+ * Reads and writes the components of stored vectors: float32 or float16, little-endian, at any alignment. Computation uses float32, which represents every float16 value exactly.
  *
- * <p>Halves are first copied as they are, then converted from array to array. C2 makes that loop the machine's own vector conversion;
- * a loop over the memory itself it gives up, thirty times slower, as soon as it has met memory of several kinds.
+ * <p>Float16 values are first copied to an array and then converted from array to array, because C2 vectorizes that loop. A loop that reads the memory segment directly becomes 30 times slower once it has seen several kinds of segment.
  */
 public final class StoredElements {
 
@@ -19,7 +17,11 @@ public final class StoredElements {
 
     private StoredElements() {}
 
-    /** Reads {@code count} components from byte {@code at} on. @param target at least as long */
+    /**
+     * Reads {@code count} components, starting at the given byte offset.
+     *
+     * @param target an array of at least {@code count} elements
+     */
     public static void read(ElementType type, MemorySegment memory, long at, float[] target, int count) {
         switch (type) {
             case FLOAT32 -> MemorySegment.copy(memory, FLOAT, at, target, 0, count);
@@ -27,13 +29,17 @@ public final class StoredElements {
         }
     }
 
-    /** As {@link #read} of float16. @param buffer overwritten; at least {@code count} long */
+    /**
+     * Reads float16 components like {@link #read}, without allocating.
+     *
+     * @param buffer a scratch array of at least {@code count} elements
+     */
     public static void readHalves(MemorySegment memory, long at, short[] buffer, float[] target, int count) {
         MemorySegment.copy(memory, HALF, at, buffer, 0, count);
         widen(buffer, target, count);
     }
 
-    /** Writes the first {@code count} components, to float16 rounded to the nearest, to the even one of two. */
+    /** Writes the first {@code count} components. Conversion to float16 rounds to nearest, with ties to even. */
     public static void write(ElementType type, float[] source, int count, MemorySegment memory, long at) {
         switch (type) {
             case FLOAT32 -> MemorySegment.copy(source, 0, memory, FLOAT, at, count);

@@ -1,4 +1,4 @@
-/** What each metric computes, exactly. */
+/** Exact definitions of the metrics, and access to stored vectors. */
 @NullMarked
 package io.lynse.engine.index;
 

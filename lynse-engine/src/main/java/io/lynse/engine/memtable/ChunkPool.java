@@ -4,11 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 
-/**
- * Memory for recent vectors outside the heap, in chunks of one size that are used again, because fresh pages cost more than the vectors
- * copied into them. Chunks beyond what is kept are freed at once: to let the collector free what a bulk load fills would leave gigabytes
- * to it, which it cannot see, and end in an OutOfMemoryError when it comes too late. Safe for several threads.
- */
+/** A pool of fixed-size off-heap chunks for memtable vectors. Chunks are reused, because faulting in new pages costs more than copying the vectors. Chunks beyond the pool's capacity are freed immediately. The garbage collector does not see their size, so a bulk load could otherwise accumulate gigabytes and cause an OutOfMemoryError. Thread-safe. */
 public final class ChunkPool implements AutoCloseable {
 
     static final int CHUNK_BYTES = 1 << 20;
@@ -18,12 +14,12 @@ public final class ChunkPool implements AutoCloseable {
     private final ArrayDeque<Chunk> free = new ArrayDeque<>();
     private int keptMax;
 
-    /** @param bytesKept of chunks that nobody uses, at most */
+    /** @param bytesKept the maximum total size of idle chunks */
     public ChunkPool(long bytesKept) {
         keptMax = (int) Math.min(Integer.MAX_VALUE, bytesKept / CHUNK_BYTES);
     }
 
-    /** A chunk, and what frees it. */
+    /** A chunk and the arena that frees it. */
     record Chunk(MemorySegment memory, Arena arena) {}
 
     Chunk take() {
@@ -35,7 +31,7 @@ public final class ChunkPool implements AutoCloseable {
         return new Chunk(arena.allocate(CHUNK_BYTES, ALIGNMENT), arena);
     }
 
-    /** The caller has no more use for the chunk, nor has anybody that it was shown to. */
+    /** Returns a chunk to the pool. No reference to it may remain in use. */
     void give(Chunk chunk) {
         synchronized (this) {
             if (free.size() < keptMax) {
@@ -46,7 +42,7 @@ public final class ChunkPool implements AutoCloseable {
         chunk.arena.close();
     }
 
-    /** Keeps no chunk any more; those in use are freed when they are given back. */
+    /** Frees all idle chunks. Chunks in use are freed when they are released. */
     @Override
     public synchronized void close() {
         keptMax = 0;
@@ -54,7 +50,7 @@ public final class ChunkPool implements AutoCloseable {
         free.clear();
     }
 
-    /** Less than a chunk, for tables of few rows; freed by the collector. */
+    /** Allocates unpooled off-heap memory, such as less than a chunk for a small memtable. The garbage collector frees it. */
     static MemorySegment allocate(long bytes) {
         return Arena.ofAuto().allocate(bytes, ALIGNMENT);
     }

@@ -7,21 +7,18 @@ import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.util.BytesRef;
 
-/**
- * Writes recent rows to Lucene in bulk. Every id has one slot, so each row is written once however often it changed, and the
- * order of the slots does not matter. New rows are plain additions: only ids that Lucene has pay for a deletion.
- */
+/** Writes a memtable to Lucene in bulk. Each id has one slot, so a row is written once however often it changed, and slot order does not matter. New rows are plain additions. Only ids that already exist in Lucene incur a deletion. */
 public final class Fold {
 
     private Fold() {}
 
-    /** On failure the writer must not be used any more: a part may be written. */
+    /** Writes all rows. After a failure, some rows may have been written, so the writer must not be used again. */
     public static void into(IndexWriter writer, RecentSnapshot recent, RowDocument document) throws IOException {
         for (int slot = 0; slot < recent.slots(); slot++) {
             BytesRef key = recent.isText(slot) ? recent.key(slot) : document.key(recent.intId(slot));
             int version = recent.current(slot);
             if (recent.leavesRow(version)) {
-                // Not updateNumericDocValue, which refuses a column that no row has yet.
+                // updateNumericDocValue would reject a field that no document has yet.
                 writer.updateDocValues(
                         RowDocument.term(key), new NumericDocValuesField(RowDocument.DELETED, recent.isDeleted(version) ? 1 : 0));
             } else if (recent.isBelow(slot)) {

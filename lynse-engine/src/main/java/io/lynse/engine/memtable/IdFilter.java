@@ -12,15 +12,11 @@ import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of most ids that Lucene does not have that it does not, for one look into memory instead of one into every segment's terms. It
- * never says so of one that is there.
+ * A Bloom filter over the ids in Lucene. For most new ids, it replaces a term lookup in every segment with one memory access. It has no false negatives.
  *
- * <p>A blocked Bloom filter (Putze, Sanders, Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007): an id has eight bits, two
- * in each word of one block of 32 bytes. With 12 bits or more per id about one in a hundred unknown ids passes. It lies outside the
- * heap, grows by being made anew from the segments, and stays at {@link #BYTES_MAX} however many ids there are: then more of them pass.
- * Ids that are gone for good stay in it until then.
+ * <p>This is a blocked Bloom filter (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). Each id sets eight bits, two in each word of one 32-byte block. With at least 12 bits per id, the false positive rate is about 1%. The filter is stored off-heap and grows by being rebuilt from the segments. It never exceeds {@link #BYTES_MAX}, so the false positive rate rises beyond that size. Removed ids stay in the filter until it is rebuilt.
  *
- * <p>One thread adds. Others may ask beside it: of what is being added they may hear either answer.
+ * <p>Only one thread may add ids. Other threads may query concurrently, and can get either result for an id that is being added.
  */
 public final class IdFilter {
 
@@ -42,12 +38,12 @@ public final class IdFilter {
         bits = ChunkPool.allocate(blocks * BLOCK_BYTES);
     }
 
-    /** Of a collection without rows. */
+    /** Returns the filter for an empty collection. */
     public static IdFilter empty() {
         return new IdFilter(SMALLEST_IDS, BYTES_MAX);
     }
 
-    /** Of all ids in the segments, with room for as many again. Reads all their terms. */
+    /** Builds a filter from all ids in the segments, sized for twice as many. Reads every id term. */
     public static IdFilter of(SegmentSet segments) throws IOException {
         long rows = segments.segments().stream().mapToLong(LuceneSegment::size).sum();
         var filter = new IdFilter(Math.max(SMALLEST_IDS, 2 * rows), BYTES_MAX);
@@ -61,8 +57,9 @@ public final class IdFilter {
     }
 
     /**
-     * The filter of the segments that a fold or a merge brings: this one, or a larger one.
-     * @param folded the rows that came to them; null: none
+     * Returns the filter for the segments after a flush or merge: either this filter with the new ids added, or a larger one.
+     *
+     * @param folded the flushed rows, or null after a merge
      */
     public IdFilter grown(SegmentSet next, @Nullable RecentSnapshot folded) throws IOException {
         for (int slot = 0; folded != null && slot < folded.slots(); slot++) {
@@ -82,7 +79,11 @@ public final class IdFilter {
         ids++;
     }
 
-    /** False: Lucene has no such row. @param key of the row's id */
+    /**
+     * Returns false if the id is definitely not in Lucene.
+     *
+     * @param key the encoded row id
+     */
     public boolean mayHold(BytesRef key) {
         long hash = hash(key);
         long at = block(hash);
@@ -103,14 +104,14 @@ public final class IdFilter {
     }
 
     private static long mask(long twelveBits) {
-        return 1L << twelveBits | 1L << (twelveBits >>> 6); // a shift counts modulo 64
+        return 1L << twelveBits | 1L << (twelveBits >>> 6); // Shift distances are taken modulo 64.
     }
 
     private static long hash(BytesRef key) {
         return RowKey.isInt(key) ? mix(RowKey.intId(key)) : StringHelper.murmurhash3_x64_128(key.bytes, key.offset, key.length, 0)[0];
     }
 
-    /** The last step of MurmurHash3. */
+    /** The MurmurHash3 finalizer. */
     private static long mix(long value) {
         long mixed = (value ^ value >>> 33) * 0xFF51_AFD7_ED55_8CCDL;
         mixed = (mixed ^ mixed >>> 33) * 0xC4CE_B9FE_1A85_EC53L;

@@ -1,4 +1,4 @@
 package io.lynse.engine.memtable;
 
-/** A table of recent rows in a view, with the slots that it has over what lies below. */
+/** A memtable in a view, with the overlay that records which lower rows it overrides. */
 public record Layer(RecentSnapshot rows, Overlay overlay) {}

@@ -5,12 +5,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lies over each other in a collection between two steps of a fold: Lucene's segments, the frozen table that is on its way there,
- * the active table that takes what is applied. Thousands of views share one of these, so retaining a view is one count up. RocksDB
- * calls the same thing a SuperVersion.
+ * The layers of a collection between two flush steps: the Lucene segments, the frozen memtable that is being flushed, and the active memtable that receives writes. Thousands of views share one instance, so retaining a view is a single increment. RocksDB calls this a SuperVersion.
  *
- * <p>The reader's files and the tables' memory are kept while anybody retains the layers; who made them does until the next ones are
- * published.
+ * <p>The segment files and memtable memory stay alive while the reference count is positive. The creator holds one reference until it publishes the next instance.
  */
 public final class Layers {
 
@@ -20,7 +17,7 @@ public final class Layers {
     private final @Nullable Overlay overlay;
     private final AtomicInteger users = new AtomicInteger(1);
 
-    /** Takes over the caller's reference to the reader. */
+    /** Takes ownership of the caller's reference to the reader. */
     private Layers(SegmentSet segments, @Nullable Layer frozen, @Nullable RecentTable active, @Nullable Overlay overlay) {
         this.segments = segments;
         this.frozen = frozen;
@@ -30,28 +27,29 @@ public final class Layers {
         if (active != null) active.retain();
     }
 
-    /** Of a collection without any recent row. Takes over the caller's reference to the reader. */
+    /** Creates layers without any memtable. Takes ownership of the caller's reference to the reader. */
     public static Layers of(SegmentSet segments) {
         return new Layers(segments, null, null, null);
     }
 
-    /** The same over other layers: {@code active} begins. */
+    /** Returns new layers with the given empty memtable as the active one. */
     public Layers withActive(RecentTable active) {
         segments.reader().incRef();
         return new Layers(segments, frozen, active, new Overlay(segments, frozen == null ? 0 : frozen.rows().slots()));
     }
 
-    /** The active table is frozen, and {@code next} begins over it. */
+    /** Returns new layers in which the active memtable is frozen and {@code next} is active. */
     public Layers frozen(RecentTable next) {
-        if (frozen != null || active == null || overlay == null) throw new IllegalStateException("a table is frozen already, or none is active");
+        if (frozen != null || active == null || overlay == null) throw new IllegalStateException("cannot freeze: a memtable is already frozen, or none is active");
         segments.reader().incRef();
         var below = new Layer(active.snapshot(), overlay);
         return new Layers(segments, below, next, new Overlay(segments, below.rows().slots()));
     }
 
     /**
-     * The frozen table is in Lucene. Takes over the caller's reference to the reader.
-     * @param masks the active table's slots over the new segments
+     * Returns new layers in which the flushed segments replace the frozen memtable. Takes ownership of the caller's reference to the reader.
+     *
+     * @param masks the active memtable's overlay on the new segments
      */
     public Layers folded(SegmentSet next, Overlay masks) {
         return new Layers(next, null, active, active == null ? null : masks);
@@ -65,9 +63,9 @@ public final class Layers {
         return frozen;
     }
 
-    /** The overlay of the active table. */
+    /** Returns the overlay of the active memtable. */
     public Overlay overlay() {
-        if (overlay == null) throw new IllegalStateException("no table is active");
+        if (overlay == null) throw new IllegalStateException("there is no active memtable");
         return overlay;
     }
 
@@ -86,7 +84,7 @@ public final class Layers {
         return false;
     }
 
-    /** Gives back what the maker, or a view's reader, holds. */
+    /** Releases a reference held by the creator or by a reader. */
     public void release() throws IOException {
         if (users.decrementAndGet() > 0) return;
         if (frozen != null) frozen.rows().table().release();

@@ -13,10 +13,7 @@ import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A segment as one Lucene reader has it: what a view sees of it before any recent row. Every document has a vector, so document and
- * vector have the same number. Safe for several threads.
- */
+/** One segment of a Lucene reader, without any memtable changes applied. Every document has a vector, so document ids and vector ordinals are equal. Thread-safe. */
 public final class LuceneSegment {
 
     private final LeafReader reader;
@@ -34,7 +31,7 @@ public final class LuceneSegment {
         this.norms = norms;
     }
 
-    /** @param norms of the same vectors, as an earlier reader of the segment has them; null: this is the first */
+    /** @param norms the norms from an earlier reader of the same segment, or null if there is none */
     static LuceneSegment of(LeafReader reader, int dimension, ElementType elements, @Nullable SegmentNorms norms) throws IOException {
         FloatVectorValues values = reader.getFloatVectorValues(RowDocument.VECTOR);
         if (values == null || values.size() != reader.maxDoc() || values.dimension() != dimension) {
@@ -42,7 +39,7 @@ public final class LuceneSegment {
         }
         var mapped = MappedVectors.of(values);
         if (mapped.elements() != elements) {
-            throw new CorruptIndexException("vectors of " + mapped.elements().text() + " where " + elements.text() + " is wanted", reader.toString());
+            throw new CorruptIndexException("the segment stores " + mapped.elements().text() + " vectors, but the collection uses " + elements.text(), reader.toString());
         }
         return new LuceneSegment(reader, reader.getLiveDocs(), tombstones(reader), mapped, norms == null ? new SegmentNorms() : norms);
     }
@@ -51,12 +48,12 @@ public final class LuceneSegment {
         return reader;
     }
 
-    /** Number of documents, those included that are gone. */
+    /** Returns the number of documents, including deleted ones. */
     public int size() {
         return reader.maxDoc();
     }
 
-    /** Whether the row is not gone; it may be tombstoned. */
+    /** Returns whether the document is not deleted in Lucene. It may still have a tombstone. */
     public boolean isStored(int doc) {
         return stored == null || stored.get(doc);
     }
@@ -65,12 +62,12 @@ public final class LuceneSegment {
         return tombstones != null && tombstones.get(doc);
     }
 
-    /** Tombstoned rows that are not gone. */
+    /** Returns the number of stored rows that have a tombstone. */
     public int tombstoneCount() {
         return tombstones == null ? 0 : tombstones.cardinality();
     }
 
-    /** For one thread. */
+    /** Returns a new row reader, for use by one thread. */
     public PartRows rows() {
         return new SegmentRows(this);
     }
@@ -86,7 +83,7 @@ public final class LuceneSegment {
 
     FloatVectorValues vectorValues() throws IOException {
         FloatVectorValues values = reader.getFloatVectorValues(RowDocument.VECTOR);
-        if (values == null) throw new CorruptIndexException("the vectors are gone", reader.toString());
+        if (values == null) throw new CorruptIndexException("the segment has no vector field", reader.toString());
         return values;
     }
 

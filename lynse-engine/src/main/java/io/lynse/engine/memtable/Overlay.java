@@ -4,13 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For each row that lies below a table of recent rows, the slot of that table that speaks for it, if there is one. Below lie Lucene's
- * segments and, while it is being folded, the frozen table. A scan asks here only for the rows that it cannot exclude otherwise,
- * and most of them have no slot.
+ * Maps rows in the layers below a memtable to the memtable slots that override them. The lower layers are the Lucene segments and, during a flush, the frozen memtable. A scan consults the overlay only for rows that it cannot otherwise exclude, and most of those have no slot.
  *
- * <p>An overlay holds for one set of segments: when a fold brings the next, another is made, and views of before keep the old one.
- * One thread sets slots, before it publishes the view that shows them. A reader may meet slots that its view does not show yet, and
- * leaves them out by their number. So nothing is copied for a view, whatever its size.
+ * <p>An overlay is valid for one set of segments. A flush creates a new overlay, and older views keep the old one. A single writer sets slots before it publishes the view that contains them. A reader may see slots that are newer than its view, and ignores them by slot number. Creating a view therefore copies nothing.
  */
 public final class Overlay {
 
@@ -20,7 +16,7 @@ public final class Overlay {
     private final @Nullable SparseInts[] bySegment;
     private final SparseInts frozen;
 
-    /** @param frozenSlots of the frozen table below; 0: there is none */
+    /** @param frozenSlots the number of slots in the frozen memtable, or 0 if there is none */
     public Overlay(SegmentSet below, int frozenSlots) {
         segments = below.segments();
         bySegment = new SparseInts[segments.size()];

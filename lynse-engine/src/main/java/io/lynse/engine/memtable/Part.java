@@ -7,48 +7,47 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of one view that lie together: a Lucene segment, or the recent rows of one table. Rows are numbered from 0; those that are
- * gone as of the view (replaced, or compacted) stay numbered and are masked. Safe for several threads.
+ * One part of a view: a Lucene segment or a memtable. Rows are numbered from 0. Rows that are obsolete in this view (replaced or compacted) keep their numbers but are masked. Thread-safe.
  *
- * <p>The masks are made to be asked for the few rows that a scan cannot exclude by their vectors, not for each that it passes.
+ * <p>The liveness checks are meant for the few rows that a scan cannot exclude by their vectors, not for every scanned row.
  */
 public sealed interface Part permits SegmentView, RecentView {
 
     /**
-     * Vectors that lie in one piece of memory.
+     * A contiguous block of vectors.
      *
-     * @param memory row after row, little-endian, stored as {@link Part#elements} says
-     * @param from   number of the first row in the part
+     * @param memory the vectors in row order, little-endian, with the type given by {@link Part#elements}
+     * @param from the number of the block's first row in the part
      */
     record Piece(MemorySegment memory, int from, int rows) {}
 
-    /** Number of rows, masked ones included. */
+    /** Returns the number of rows, including masked ones. */
     int size();
 
-    /** Whether the row is not gone; it may be tombstoned. */
+    /** Returns whether the row is not obsolete. It may still have a tombstone. */
     boolean isStored(int row);
 
-    /** Whether the row has a tombstone. Of a row that is gone the answer means nothing. */
+    /** Returns whether the row has a tombstone. The result is undefined for an obsolete row. */
     boolean isTombstoned(int row);
 
-    /** Whether the row is neither gone nor tombstoned. */
+    /** Returns whether the row is neither obsolete nor tombstoned. */
     boolean isLive(int row);
 
-    /** Whether a row may have a tombstone: spares asking for each. */
+    /** Returns false if no row has a tombstone, so that callers can skip the per-row check. */
     boolean mayHoldTombstones();
 
-    /** How the components of its vectors are stored. */
+    /** Returns the storage type of the vector components. */
     ElementType elements();
 
-    /** All vectors, in ascending order of rows; null when they are not in memory that we can see: read them with {@link #rows}. */
+    /** Returns all vectors in row order, or null if they are not directly addressable. In that case, read them with {@link #rows}. */
     @Nullable List<Piece> pieces();
 
-    /** What stands beside the vectors, and the vectors one by one. */
+    /** Returns a reader for the keys, fields, stamps and vectors of individual rows. */
     PartRows rows();
 
-    /** Euclidean length of each vector, as {@link SegmentNorms#norm} rounds it. The array may be longer than the part. */
+    /** Returns the Euclidean norm of each vector, rounded as by {@link SegmentNorms#norm}. The array may be longer than the part. */
     float[] norms() throws IOException;
 
-    /** At least the length of the longest vector. */
+    /** Returns an upper bound for the norms of all vectors. */
     float largestNorm() throws IOException;
 }

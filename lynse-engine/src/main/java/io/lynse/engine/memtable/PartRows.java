@@ -3,31 +3,31 @@ package io.lynse.engine.memtable;
 import java.io.IOException;
 import org.apache.lucene.util.BytesRef;
 
-/** Reads the rows of one {@link Part} one by one; cheapest in ascending order. For use by one thread, which retains the view. */
+/** Reads individual rows of one {@link Part}. Ascending order is fastest. Not thread-safe, and the view must stay retained during use. */
 public interface PartRows {
 
-    /** Of the row's id, see {@link io.lynse.engine.row.RowKey}. Valid until the next call. */
+    /** Returns the row's id as a {@link io.lynse.engine.row.RowKey}. The result is valid until the next call. */
     BytesRef key(int row) throws IOException;
 
-    /** An LDBF1 object that the caller does not write to. */
+    /** Returns the row's fields as an LDBF1 object. The caller must not modify the array. */
     byte[] fields(int row) throws IOException;
 
-    /** Clock of the order stamp. */
+    /** Returns the clock value of the row's order stamp. */
     long clock(int row) throws IOException;
 
-    /** Place of the order stamp. */
+    /** Returns the batch position of the row's order stamp. */
     int place(int row) throws IOException;
 
-    /** What the row's {@link io.lynse.engine.row.RowHash} was when it was written. */
+    /** Returns the {@link io.lynse.engine.row.RowHash} that the row had when it was written. */
     long hash(int row) throws IOException;
 
-    /** Valid until the next call. */
+    /** Returns the row's vector. The array is valid until the next call. */
     float[] vector(int row) throws IOException;
 
     /**
-     * The vector of a row that is about to be returned: the row is held against its {@link io.lynse.engine.row.RowHash} where it comes from
-     * a file.
-     * @throws org.apache.lucene.index.CorruptIndexException if it is not what was written
+     * Returns the vector of a row that will be sent to a client. A row from a file is first verified against its {@link io.lynse.engine.row.RowHash}.
+     *
+     * @throws org.apache.lucene.index.CorruptIndexException if the row is corrupt
      */
     float[] soundVector(int row) throws IOException;
 }

@@ -2,14 +2,14 @@ package io.lynse.engine.memtable;
 
 import java.util.Arrays;
 
-/** Euclidean lengths of a table's vectors, computed by the searches that need them, each vector once. Safe for several threads. */
+/** Caches the Euclidean norms of a memtable's vectors. Each norm is computed once, by the first search that needs it. Thread-safe. */
 final class RecentNorms {
 
     private float[] norms = new float[0];
     private int known;
     private float largest;
 
-    /** Of all vectors of the snapshot; of some later ones, too. */
+    /** Returns the norms of all vectors in the snapshot. The array may also contain those of later vectors. */
     synchronized float[] of(RecentSnapshot snapshot, int dimension) {
         int wanted = snapshot.vectors();
         if (known < wanted) {

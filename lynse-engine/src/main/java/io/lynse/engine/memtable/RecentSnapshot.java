@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.lucene.util.BytesRef;
 
-/** A {@link RecentTable} as of one moment. It never changes. Safe for several threads, while its view is retained. */
+/** An immutable snapshot of a {@link RecentTable}. Thread-safe while its view is retained. */
 public final class RecentSnapshot {
 
     public static final int ABSENT = SlotMap.ABSENT;
@@ -48,12 +48,12 @@ public final class RecentSnapshot {
         this.vectorCount = vectorCount;
     }
 
-    /** Ids that have a slot: those from 0 up to here. */
+    /** Returns the number of slots. Slots are numbered from 0. */
     public int slots() {
         return slotCount;
     }
 
-    /** Vectors of all versions, current or not. */
+    /** Returns the number of vectors, including those of superseded versions. */
     int vectors() {
         return vectorCount;
     }
@@ -66,7 +66,7 @@ public final class RecentSnapshot {
         return known(map.find(id));
     }
 
-    /** Whether the row was below when the slot was opened. */
+    /** Returns whether the row existed in a lower layer when the slot was opened. */
     public boolean isBelow(int slot) {
         return slots.below()[slot];
     }
@@ -75,7 +75,7 @@ public final class RecentSnapshot {
         return slots.texts()[slot] != null;
     }
 
-    /** Of a slot that {@link #isText} denies. */
+    /** Returns the integer id of a slot for which {@link #isText} is false. */
     public long intId(int slot) {
         return slots.ints()[slot];
     }
@@ -93,9 +93,9 @@ public final class RecentSnapshot {
         return slots.places()[slot];
     }
 
-    /** The slot's version that holds as of this snapshot. */
+    /** Returns the slot's current version in this snapshot. */
     public int current(int slot) {
-        // Most often nothing came after the snapshot. If something did, the way leads from the oldest version.
+        // The latest version is usually in the snapshot. If not, follow the chain from the oldest version.
         int latest = slots.latest()[slot];
         if (latest < versionCount) return latest;
         int version = slots.first()[slot];
@@ -107,27 +107,31 @@ public final class RecentSnapshot {
         return versions.deleted()[version];
     }
 
-    /** Whether the version only sets or lifts a tombstone: vector and fields are those of the row below. */
+    /** Returns whether the version only sets or clears a tombstone. Its vector and fields are then those of the row in a lower layer. */
     public boolean leavesRow(int version) {
         return versions.vectors()[version] == RecentTable.BELOW;
     }
 
-    /** Number of the version's vector; {@link #leavesRow}: none. */
+    /** Returns the number of the version's vector. A {@linkplain #leavesRow tombstone-only} version has none. */
     int vector(int version) {
         return versions.vectors()[version];
     }
 
-    /** LDBF1 object, of a version that has its own. */
+    /** Returns the LDBF1 fields of a version that is not tombstone-only. */
     public byte[] fields(int version) {
         return versions.fields()[version];
     }
 
-    /** Of a version that has its own vector. @param target as long as the dimension */
+    /**
+     * Copies the vector of a version that is not tombstone-only.
+     *
+     * @param target an array with one element per dimension
+     */
     public void copyVector(int version, float[] target) {
         copyRow(versions.vectors()[version], target);
     }
 
-    /** The slot that a vector was written for. */
+    /** Returns the slot for which a vector was written. */
     int owner(int vector) {
         return versions.owners()[vector];
     }
@@ -136,7 +140,7 @@ public final class RecentSnapshot {
         VectorChunks.copyRow(chunks, elements, rowsPerChunk, vector, target);
     }
 
-    /** How the components of its vectors are stored. */
+    /** Returns the storage type of the vector components. */
     ElementType elements() {
         return elements;
     }
@@ -149,7 +153,7 @@ public final class RecentSnapshot {
         return pieces;
     }
 
-    /** Memory of the table, about. */
+    /** Returns the approximate memory use of the memtable. */
     public long bytes() {
         return table.bytes();
     }
@@ -158,7 +162,12 @@ public final class RecentSnapshot {
         return table;
     }
 
-    /** What a row below is, given that it would be {@code otherwise} without this table. @param slot that speaks for it, if any */
+    /**
+     * Returns the state of a lower-layer row after applying this memtable.
+     *
+     * @param slot the slot that overrides the row, or {@link Overlay#NONE}
+     * @param otherwise the row's state without this memtable
+     */
     RowState below(int slot, RowState otherwise) {
         if (slot == Overlay.NONE || slot >= slotCount) return otherwise;
         int version = current(slot);

@@ -11,36 +11,27 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What applied entries changed in one collection and Lucene does not have yet. A <em>slot</em> stands for a row id, a
- * <em>version</em> for one change of its row; both are only ever added, in columns.
+ * The applied changes of one collection that have not been flushed to Lucene. A <em>slot</em> represents a row id, and a <em>version</em> represents one change to that row. Both are stored in append-only columns.
  *
- * <p><b>Reading beside writing.</b> A reader sees the table as of a count of versions, n: a version i is the current one of its slot
- * when i &lt; n and the version that superseded it, if any, is not. What a reader uses of older versions never changes, but for two
- * columns, {@code latest} and {@code supersededBy}: and whatever newer value it meets there is n or more, which tells it nothing
- * new. A column that is full is copied to a longer one, and a reader that holds the shorter one has all that it needs. So a
- * {@link RecentSnapshot} is a few references and counts, made for every applied entry; the volatile write that publishes the view
- * makes everything before it visible.
+ * <p><b>Lock-free reads.</b> A reader sees the first n versions. Version i is the current version of its slot if i &lt; n and the version that superseded it, if any, is at least n. Existing data never changes, except in the columns {@code latest} and {@code supersededBy}. Any newer value in those is at least n, so the reader ignores it. A full column is copied to a larger array, and the old array still has everything that its readers need. A {@link RecentSnapshot} is therefore only a few references and counts, and one is created for every applied entry. The volatile write that publishes the view makes all earlier writes visible.
  *
- * <p>One thread writes, under the collection's lock.
+ * <p>A single thread writes, under the collection lock.
  */
 public final class RecentTable {
 
-    /** Vector of a version that says nothing but tombstone or none: vector and fields are those of the row below. */
+    /** The vector number of a tombstone-only version, whose vector and fields are in a lower layer. */
     static final int BELOW = -1;
 
     static final int NEVER = Integer.MAX_VALUE;
 
     private static final byte[] NO_FIELDS = new byte[0];
     private static final int SMALLEST = 64;
-    private static final int ROW_BYTES = 100; // of the columns and the map, about
+    private static final int ROW_BYTES = 100; // The approximate size of a row in the columns and the map.
 
-    /**
-     * A byte on the heap counts as many outside: bounds are meant for memory of which there is more. With the default budget recent rows take
-     * a quarter of the heap at most, however small it is.
-     */
+    /** The weight of a heap byte relative to an off-heap byte. The limits are sized for off-heap memory, which is more plentiful. With this weight and the default budget, memtables use at most a quarter of even a small heap. */
     private static final long HEAP_WEIGHT = Math.max(1, (1L << 30) / Runtime.getRuntime().maxMemory());
 
-    /** One place per slot. */
+    /** The columns that are indexed by slot. */
     record Slots(
             boolean[] below, long[] ints, @Nullable String[] texts, long[] clocks, int[] places, int[] first, int[] latest) {
 
@@ -57,7 +48,7 @@ public final class RecentTable {
         }
     }
 
-    /** One place per version; {@code owners}: the slot by number of the vector. */
+    /** The columns that are indexed by version. The exception is {@code owners}, which maps a vector number to its slot. */
     record Versions(int[] vectors, boolean[] deleted, byte[][] fields, int[] supersededBy, int[] owners) {
 
         static Versions of(int size) {
@@ -83,58 +74,62 @@ public final class RecentTable {
     private int versionCount;
     private long fieldBytes;
 
-    /** @param elements how the vectors are stored, here as in the segments that they come to */
+    /** @param elements the storage type of the vectors, which is the same as in the segments */
     public RecentTable(ChunkPool pool, int dimension, ElementType elements) {
         chunks = new VectorChunks(pool, dimension, elements);
     }
 
-    /** Versions: what a fold writes and a search passes is no more than these. */
+    /** Returns the number of versions. This is an upper bound for the rows that a flush writes or a search scans. */
     public int size() {
         return versionCount;
     }
 
-    /** Memory in use, about; what is on the heap by its weight. */
+    /** Returns the approximate memory use, with heap bytes weighted by {@link #HEAP_WEIGHT}. */
     public long bytes() {
         return chunks.bytes() + HEAP_WEIGHT * (fieldBytes + (long) versionCount * ROW_BYTES);
     }
 
-    /** What as many new versions add to {@link #bytes}. @param fieldBytes of their fields together */
+    /**
+     * Estimates how much the given number of new versions adds to {@link #bytes}.
+     *
+     * @param fieldBytes the total size of their fields
+     */
     public static long bytesOf(int rows, int dimension, ElementType elements, long fieldBytes) {
         return (long) rows * dimension * elements.bytes() + HEAP_WEIGHT * (fieldBytes + (long) rows * ROW_BYTES);
     }
 
-    /** Rows that searches have compared with their queries here, so far. For any thread. */
+    /** Returns the number of row comparisons that searches have made in this memtable. Thread-safe. */
     public long scanned() {
         return scanned.sum();
     }
 
-    /** The table as it is now; also what the writing thread reads it through. */
+    /** Returns a snapshot of the current state. The writer also reads through snapshots. */
     public RecentSnapshot snapshot() {
         return new RecentSnapshot(
                 this, map.reader(), slots, versions, chunks.chunks(), chunks.elements(), chunks.rowsPerChunk(), slotCount, versionCount, chunks.rows());
     }
 
-    /** @return the slot of an id, or {@link RecentSnapshot#ABSENT} */
+    /** Returns the slot of an id, or {@link RecentSnapshot#ABSENT}. */
     public int find(Ids ids, int row) {
         return map.reader().find(ids, row);
     }
 
-    /** Of the slot's current version. */
+    /** Returns whether the slot's current version has a tombstone. */
     public boolean isDeleted(int slot) {
         return versions.deleted[slots.latest[slot]];
     }
 
-    /** LDBF1 object of the slot's current version; null: the row below has them. */
+    /** Returns the LDBF1 fields of the slot's current version, or null if they are in a lower layer. */
     public byte @Nullable [] fields(int slot) {
         int version = slots.latest[slot];
         return versions.vectors[version] == BELOW ? null : versions.fields[version];
     }
 
     /**
-     * Opens a slot for an id that has none; {@link #write} or {@link #mark} follows before anything is published.
+     * Opens a slot for an id that has none. The caller must call {@link #write} or {@link #mark} before publishing a view.
      *
-     * @param below whether the row is in Lucene or in a table that comes there first
-     * @return the slot
+     * @param below whether the row exists in Lucene or in the frozen memtable
+     * @return the new slot
      */
     public int open(Ids ids, int row, boolean below, long clock, int place) {
         int slot = slotCount;
@@ -154,7 +149,11 @@ public final class RecentTable {
         return slot;
     }
 
-    /** Gives the slot a new, live version of its row. @param fields LDBF1 object */
+    /**
+     * Adds a new live version to the slot.
+     *
+     * @param fields the row's fields as an LDBF1 object
+     */
     public void write(int slot, Vectors source, MemorySegment sourceData, int row, byte[] fields) {
         int vector = chunks.add(source, sourceData, row);
         fieldBytes += fields.length;
@@ -162,7 +161,7 @@ public final class RecentTable {
         versions.owners[vector] = slot;
     }
 
-    /** Sets or lifts the row's tombstone and leaves the rest as it is, here or below. */
+    /** Sets or clears the row's tombstone without changing its vector or fields. */
     public void mark(int slot, boolean tombstone) {
         boolean first = slots.first[slot] == versionCount;
         int before = slots.latest[slot];
@@ -177,7 +176,7 @@ public final class RecentTable {
         scanned.add(rows);
     }
 
-    /** Keeps the memory until {@link #release}. */
+    /** Keeps the memory allocated until {@link #release} is called. */
     public void retain() {
         users.incrementAndGet();
     }

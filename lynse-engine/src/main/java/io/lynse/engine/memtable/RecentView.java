@@ -6,14 +6,14 @@ import java.util.List;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/** The recent rows of one table as a view sees them. A row's number is that of its vector. */
+/** The rows of one memtable as seen by a view. Row numbers are vector numbers. */
 public final class RecentView implements Part {
 
     private final RecentSnapshot recent;
     private final int dimension;
     private final @Nullable Layer above;
 
-    /** @param above the active table, when this is the frozen one */
+    /** @param above the active memtable if this is the frozen one, and otherwise null */
     RecentView(RecentSnapshot recent, int dimension, @Nullable Layer above) {
         this.recent = recent;
         this.dimension = dimension;

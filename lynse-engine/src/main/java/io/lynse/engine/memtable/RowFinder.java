@@ -5,7 +5,7 @@ import io.lynse.model.RowId;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Finds rows of one view by id; the view must be retained meanwhile. For use by one thread. */
+/** Finds rows in one view by id. The view must stay retained during use. Not thread-safe. */
 public final class RowFinder {
 
     private final View view;
@@ -20,11 +20,11 @@ public final class RowFinder {
         this.stored = new RowLookup(view.layers().segments());
     }
 
-    /** Whether the view has the row, tombstoned or not; then {@link #part} and {@link #row} tell where. */
+    /** Returns whether the view contains the row, with or without a tombstone. If so, {@link #part} and {@link #row} return its location. */
     public boolean find(RowId id) throws IOException {
         if (!id.fitsRow()) return false;
         Layer frozen = view.layers().frozen();
-        // From the newest to the oldest. A tombstone alone says that the row itself lies further down.
+        // Search from newest to oldest. A tombstone-only version means that the row is in a lower layer.
         if (found(view.active(), frozen == null ? frozenPart : frozenPart + 1, id) || found(frozen, frozenPart, id)) return true;
         if (!stored.find(RowKey.of(id))) return false;
         part = stored.segment();
@@ -32,12 +32,12 @@ public final class RowFinder {
         return true;
     }
 
-    /** Place in the view's parts. */
+    /** Returns the index of the found row's part in the view. */
     public int part() {
         return part;
     }
 
-    /** Number in the part. */
+    /** Returns the found row's number within its part. */
     public int row() {
         return row;
     }

@@ -10,10 +10,7 @@ import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds rows in Lucene by id, whatever recent rows say of them; the reader must be kept meanwhile. For use by one thread. A look-up costs about a
- * microsecond per segment whose range of ids includes the key.
- */
+/** Finds rows in Lucene by id, ignoring the memtables. A lookup costs about a microsecond for each segment whose id range includes the key. The reader must stay open during use. Not thread-safe. */
 public final class RowLookup {
 
     private final List<LuceneSegment> segments;
@@ -34,9 +31,9 @@ public final class RowLookup {
         }
     }
 
-    /** Whether the row is stored, tombstoned or not; then the other methods tell about it. */
+    /** Returns whether the row is stored, with or without a tombstone. If so, the other methods describe it. */
     public boolean find(BytesRef key) throws IOException {
-        for (int i = terms.length - 1; i >= 0; i--) { // newest first
+        for (int i = terms.length - 1; i >= 0; i--) { // Newest segment first.
             TermsEnum at = terms[i];
             if (at == null || !at.seekExact(key)) continue;
             PostingsEnum docs = at.postings(postings[i], PostingsEnum.NONE);
@@ -52,7 +49,7 @@ public final class RowLookup {
         return false;
     }
 
-    /** Place of the found row's segment in the set. */
+    /** Returns the index of the found row's segment. */
     public int segment() {
         return segment;
     }
@@ -65,7 +62,7 @@ public final class RowLookup {
         return segments.get(segment).isTombstoned(doc);
     }
 
-    /** Reads the found row. */
+    /** Returns a row reader for the found row's segment. */
     public PartRows rows() {
         PartRows reader = rows[segment];
         if (reader == null) rows[segment] = reader = segments.get(segment).rows();

@@ -1,9 +1,9 @@
 package io.lynse.engine.memtable;
 
-/** What has become of a stored version of a row, as of one view. */
+/** The state of a stored row version in one view. */
 enum RowState {
     LIVE,
     TOMBSTONED,
-    /** Replaced by a newer version, or compacted. */
+    /** Replaced by a newer version, or removed by compaction. */
     GONE
 }

@@ -4,21 +4,18 @@ import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Euclidean lengths of a segment's vectors, computed when first asked for. Vectors never change, so all readers of a segment
- * share them: four bytes per row. Rounded to float32, at least the smallest positive one for a vector that is not zero.
- */
+/** Caches the Euclidean norms of a segment's vectors, computed on first use. Vectors are immutable, so all readers of a segment share the cache, which takes four bytes per row. Norms are rounded to float32, but a non-zero vector never gets norm 0. */
 public final class SegmentNorms {
 
     private volatile float @Nullable [] norms;
     private float largest;
 
-    /** Whether some search has asked for them. */
+    /** Returns whether the norms have been computed. */
     boolean known() {
         return norms != null;
     }
 
-    /** One per document. */
+    /** Returns one norm per document. */
     synchronized float[] of(LuceneSegment segment) throws IOException {
         float[] known = norms;
         if (known != null) return known;
@@ -32,13 +29,13 @@ public final class SegmentNorms {
         return computed;
     }
 
-    /** Of all documents, masked ones included. */
+    /** Returns the largest norm of any document, including masked ones. */
     synchronized float largest(LuceneSegment segment) throws IOException {
         of(segment);
         return largest;
     }
 
-    /** The length of a vector. */
+    /** Returns the Euclidean norm of a vector. */
     public static float norm(float[] vector) {
         double even = 0;
         double odd = 0;

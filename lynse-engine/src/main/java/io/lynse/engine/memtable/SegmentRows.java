@@ -13,10 +13,7 @@ import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads what stands beside the vectors of one segment, row by row. Cheapest in ascending order of documents: Lucene's doc
- * values only go forward, and a step back opens them anew. For use by one thread.
- */
+/** Reads individual rows of one segment. Ascending document order is fastest, because Lucene's doc values only iterate forward and must be reopened to go back. Not thread-safe. */
 final class SegmentRows implements PartRows {
 
     private final LeafReader reader;
@@ -76,7 +73,7 @@ final class SegmentRows implements PartRows {
         BytesRef key = key(doc);
         fields = binary(fields, RowDocument.FIELDS, doc);
         if (hash(doc) != RowHash.of(key, vector, fields.binaryValue())) {
-            throw new CorruptIndexException("row " + RowKey.id(key) + " is not what its hash says", reader.toString());
+            throw new CorruptIndexException("row " + RowKey.id(key) + " does not match its stored hash", reader.toString());
         }
         return vector;
     }
@@ -94,6 +91,6 @@ final class SegmentRows implements PartRows {
     }
 
     private CorruptIndexException missing(String field, int doc) {
-        return new CorruptIndexException("row " + doc + " has no " + field, reader.toString());
+        return new CorruptIndexException("row " + doc + " has no doc value for field " + field, reader.toString());
     }
 }

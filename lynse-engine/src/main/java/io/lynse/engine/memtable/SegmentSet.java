@@ -12,7 +12,7 @@ import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.LeafReaderContext;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that Lucene has of a collection as of one reader. Safe for several threads. */
+/** The segments of a collection in one Lucene reader. Thread-safe. */
 public final class SegmentSet {
 
     private final DirectoryReader reader;
@@ -38,18 +38,20 @@ public final class SegmentSet {
     }
 
     /**
-     * Takes over the caller's reference to the reader.
-     * @param dimension 0 when no row was ever inserted
-     * @param elements  how the collection stores its vectors
-     * @throws org.apache.lucene.index.CorruptIndexException if a segment has vectors of another shape
+     * Wraps a reader and takes ownership of the caller's reference to it.
+     *
+     * @param dimension the vector dimension, or 0 if no row was ever inserted
+     * @param elements the collection's element type
+     * @throws org.apache.lucene.index.CorruptIndexException if a segment has a different dimension or element type
      */
     public static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements) throws IOException {
         return of(reader, dimension, elements, null);
     }
 
     /**
-     * What the writer has now. The caller owns a reference to the reader, as of a new one.
-     * @param dimension of the collection by now
+     * Returns the writer's current segments. The caller owns one reference to the result's reader, even if nothing changed.
+     *
+     * @param dimension the collection's current dimension
      */
     public SegmentSet refreshed(IndexWriter writer, int dimension) throws IOException {
         DirectoryReader changed = DirectoryReader.openIfChanged(reader, writer, true);
@@ -65,7 +67,7 @@ public final class SegmentSet {
         }
     }
 
-    /** @param before what did not change since is shared with it */
+    /** @param before the previous set, whose unchanged segments are reused */
     private static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements, @Nullable SegmentSet before) throws IOException {
         var segments = new ArrayList<LuceneSegment>();
         var byReader = new HashMap<Object, LuceneSegment>();
@@ -85,11 +87,11 @@ public final class SegmentSet {
     }
 
     private static Object key(IndexReader.@Nullable CacheHelper helper) {
-        if (helper == null) throw new IllegalStateException("a segment without identity");
+        if (helper == null) throw new IllegalStateException("the segment reader has no cache key");
         return helper.getKey();
     }
 
-    /** Computes for new segments what searches had to compute for the ones before, so that no search waits for it. */
+    /** Precomputes the norms of new segments if searches have used the norms of the previous ones, so that no search has to wait. */
     public void warm(SegmentSet before) throws IOException {
         if (before.segments.stream().noneMatch(segment -> segment.norms().known())) return;
         for (LuceneSegment segment : segments) segment.norms().of(segment);

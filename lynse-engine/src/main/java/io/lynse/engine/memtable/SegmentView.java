@@ -7,10 +7,7 @@ import java.util.List;
 import org.apache.lucene.index.LeafReader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One Lucene segment as a view sees it: what the reader has, less what recent rows replace, with the tombstones that they set or lift.
- * Row, document and vector have the same number.
- */
+/** One Lucene segment as seen by a view, with the replacements and tombstone changes of the memtables applied. Row numbers, document ids and vector ordinals are equal. */
 public final class SegmentView implements Part {
 
     private final LuceneSegment segment;
@@ -19,7 +16,7 @@ public final class SegmentView implements Part {
     private final @Nullable Layer frozen;
     private final @Nullable Layer active;
 
-    /** @param number of the segment in its set */
+    /** @param number the index of the segment in its set */
     SegmentView(LuceneSegment segment, int number, int dimension, @Nullable Layer frozen, @Nullable Layer active) {
         this.segment = segment;
         this.number = number;
@@ -61,18 +58,18 @@ public final class SegmentView implements Part {
         return segment.tombstoneCount() > 0 || touchedBy(frozen) || touchedBy(active);
     }
 
-    /** Whether every row is live. */
+    /** Returns whether every row is live. */
     public boolean isAllLive() {
         return reader().getLiveDocs() == null && !mayHoldTombstones();
     }
 
-    /** Live rows, and perhaps some that are not where recent rows speak for rows of this segment. */
+    /** Returns an upper bound for the number of live rows. It is exact if no memtable overrides a row of this segment. */
     public int liveAtMost() {
         int stored = reader().numDocs();
         return touchedBy(frozen) || touchedBy(active) ? stored : stored - segment.tombstoneCount();
     }
 
-    /** All vectors, as they lie in the segment's file. */
+    /** Returns the memory-mapped vectors of the segment. */
     public MappedVectors vectors() {
         return segment.vectors();
     }
@@ -110,7 +107,7 @@ public final class SegmentView implements Part {
         if (frozen != null && frozenSlot != Overlay.NONE) {
             state = frozen.rows().below(frozenSlot, state);
             if (state == RowState.GONE || active == null) return state;
-            // The frozen table has a slot for the row, so that is where the active one has its own over it.
+            // If the frozen memtable has a slot for the row, the active overlay refers to that slot.
             return active.rows().below(active.overlay().ofFrozen(frozenSlot), state);
         }
         return active == null ? state : active.rows().below(active.overlay().ofDoc(number, doc), state);

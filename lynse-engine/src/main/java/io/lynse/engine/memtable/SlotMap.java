@@ -7,10 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Row id to slot number; slots are only ever added. Integer ids lie in an open-addressing table, so that bulk writes leave no garbage.
+ * An insert-only map from row id to slot number. Integer ids use open addressing, so that bulk writes create no garbage.
  *
- * <p>One thread adds. A {@link Reader} finds every slot that was added before it was published; of later ones it may find the slot or
- * not, and the caller tells them by their numbers.
+ * <p>Only one thread may insert. A {@link Reader} finds every slot that was added before it was published. It may or may not find later slots, which the caller must ignore by slot number.
  */
 final class SlotMap {
 
@@ -18,7 +17,7 @@ final class SlotMap {
 
     private static final int SMALLEST = 1 << 6;
 
-    /** Keys and slot + 1; 0: free. Not changed any more once a larger one has taken its place. */
+    /** A hash table of keys and slot + 1, where 0 marks a free cell. It is never modified after a larger table replaces it. */
     private record Ints(long[] keys, int[] slots) {
 
         Ints(int size) {
@@ -29,8 +28,7 @@ final class SlotMap {
             int mask = keys.length - 1;
             int at = place(id) & mask;
             for (int slot = slots[at]; slot != 0; slot = slots[at]) {
-                // A slot that is added just now may be met before its key: then it is one that the reader leaves out, and an id
-                // that was there before lies in no later cell than this one, which was free.
+                // A concurrent insert may expose a slot before its key. That is harmless: the reader ignores the new slot, and no older id can be further along the probe sequence, because this cell was free.
                 if (keys[at] == id) return slot - 1;
                 at = at + 1 & mask;
             }
@@ -46,7 +44,7 @@ final class SlotMap {
         }
     }
 
-    /** What other threads look ids up in. */
+    /** The read-only view that other threads use. */
     record Reader(Ints ints, @Nullable Map<String, Integer> texts) {
 
         int find(long id) {
@@ -72,14 +70,14 @@ final class SlotMap {
         return reader;
     }
 
-    /** The id must be absent. */
+    /** Adds an integer id, which must not be present. */
     void put(long id, int slot) {
         if (count * 2 >= reader.ints.keys.length) grow();
         reader.ints.insert(id, slot + 1);
         count++;
     }
 
-    /** The id must be absent. */
+    /** Adds a string id, which must not be present. */
     void put(String id, int slot) {
         Map<String, Integer> texts = reader.texts;
         if (texts == null) {

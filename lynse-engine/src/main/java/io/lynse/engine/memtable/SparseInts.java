@@ -1,10 +1,6 @@
 package io.lynse.engine.memtable;
 
-/**
- * Non-negative numbers by index, of which few are set: 64 lie together in a piece that is made when the first of them is set, so an
- * index without a number costs half a byte or less. One thread sets; readers need no lock and see at least what was set before they
- * learned of this object or of anything published after it.
- */
+/** A sparse array of non-negative ints. Values are stored in pages of 64 that are allocated on first use, so an unused index costs at most half a byte. Only one thread may write. Readers need no lock, and see at least the values that were set before their view was published. */
 final class SparseInts {
 
     static final int NONE = -1;
@@ -12,7 +8,7 @@ final class SparseInts {
     private static final int SHIFT = 6;
     private static final int PIECE = 1 << SHIFT;
 
-    private final int[][] pieces; // number + 1; 0: none. A fresh array is all zeros to whoever meets it, however early
+    private final int[][] pieces; // Stores value + 1, with 0 for none. A new page is therefore valid even if a reader sees it early.
 
     SparseInts(int size) {
         pieces = new int[(size + PIECE - 1) >>> SHIFT][];

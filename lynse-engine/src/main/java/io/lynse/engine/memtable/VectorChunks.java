@@ -8,10 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Vectors outside the heap, in the order they came: in chunks, of which the first begins small and is copied as it grows.
- * What was written is never written over, so whoever holds the chunks as they were can go on reading. One thread adds.
- */
+/** Append-only off-heap storage for vectors, in chunks. The first chunk starts small and is copied as it grows. Written data is never overwritten, so a reader can keep using the chunks of its snapshot. Only one thread may append. */
 final class VectorChunks {
 
     private static final int FIRST_ROWS = 16;
@@ -36,7 +33,7 @@ final class VectorChunks {
         this.rowsPerChunk = Math.toIntExact(ChunkPool.CHUNK_BYTES / rowBytes);
     }
 
-    /** Appends a row. @return its number */
+    /** Appends a vector and returns its number. */
     int add(Vectors source, MemorySegment sourceData, int row) {
         MemorySegment chunk = chunkOfNextRow();
         long to = rows % rowsPerChunk * rowBytes;
@@ -62,7 +59,7 @@ final class VectorChunks {
         return rowsPerChunk;
     }
 
-    /** Not changed any more: another array is made when a chunk is added. */
+    /** Returns the current chunks. Adding a chunk creates a new array, so the result stays valid for the rows added so far. */
     MemorySegment[] chunks() {
         return chunks;
     }
@@ -76,7 +73,7 @@ final class VectorChunks {
         return rows * rowBytes;
     }
 
-    /** Gives the memory back. Nobody reads it any more. */
+    /** Returns the chunks to the pool. No reader may still be using them. */
     void free() {
         taken.forEach(pool::give);
         taken.clear();

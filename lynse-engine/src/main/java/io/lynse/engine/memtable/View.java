@@ -13,14 +13,13 @@ import org.apache.lucene.index.DirectoryReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection at one LSN: what every read uses, exactly one per read. It never changes. Files and memory that it stands on are kept
- * while somebody retains it; the collection retains those of the current view.
+ * An immutable view of a collection at one LSN. Every read uses exactly one view. Its files and memory stay alive while it is retained, and the collection itself retains the current view.
  *
- * <p>One is made for every applied entry, so what a reader needs beyond that is made when the first one asks.
+ * <p>A view is created for every applied entry, so the structures that only readers need are built lazily.
  */
 public final class View implements Closeable {
 
-    /** Of final fields alone: whoever meets it sees it whole. */
+    /** Has only final fields, so it can be published without synchronization. */
     private record Parts(List<SegmentView> segments, List<RecentView> recent, List<Part> all) {}
 
     private final Layers layers;
@@ -28,9 +27,13 @@ public final class View implements Closeable {
     private final RowCounts counts;
     private final Lsn lsn;
     private final int dimension;
-    private @Nullable Parts parts; // two first readers may both make it
+    private @Nullable Parts parts; // Concurrent first readers may both create it, which is harmless.
 
-    /** What is applied so far. @param dimension 0 when no row was ever inserted */
+    /**
+     * Creates a view of the applied state.
+     *
+     * @param dimension the vector dimension, or 0 if no row was ever inserted
+     */
     public View(Layers layers, RowCounts counts, Lsn lsn, int dimension) {
         this.layers = layers;
         this.active = layers.activeLayer();
@@ -39,12 +42,16 @@ public final class View implements Closeable {
         this.dimension = dimension;
     }
 
-    /** Keeps files and memory until {@link #close}. @return false when they are gone: take the collection's current view */
+    /**
+     * Keeps the files and memory alive until {@link #close}.
+     *
+     * @return false if they have already been released. The caller should then get the collection's current view.
+     */
     public boolean retain() {
         return layers.retain();
     }
 
-    /** Gives back what {@link #retain} took. */
+    /** Releases the reference acquired by {@link #retain}. */
     @Override
     public void close() throws IOException {
         layers.release();
@@ -56,11 +63,12 @@ public final class View implements Closeable {
     }
 
     /**
-     * Runs a task that may begin when whoever asked for it has given up and let go of the view.
-     * @throws LynseException Unavailable: the view is gone
+     * Runs a task while retaining the view. Use this for a task that may start after its requester has timed out and released the view.
+     *
+     * @throws LynseException Unavailable if the view has already been released
      */
     public <T> T reading(Reading<T> task) throws IOException {
-        if (!retain()) throw new LynseException(new LynseError.Unavailable("the read was given up", Duration.ofSeconds(1)));
+        if (!retain()) throw new LynseException(new LynseError.Unavailable("the read was cancelled", Duration.ofSeconds(1)));
         try {
             return task.run();
         } finally {
@@ -72,17 +80,17 @@ public final class View implements Closeable {
         return layers.segments().reader();
     }
 
-    /** What Lucene has. */
+    /** Returns the Lucene segments. */
     public List<SegmentView> segments() {
         return madeParts().segments;
     }
 
-    /** The rows that Lucene has not: those of the frozen table, if there is one, then the active one's. */
+    /** Returns the memtables: first the frozen one, if any, and then the active one. */
     public List<RecentView> recent() {
         return madeParts().recent;
     }
 
-    /** All rows: the segments, then the recent ones. */
+    /** Returns all parts: first the segments, and then the memtables. */
     public List<Part> parts() {
         return madeParts().all;
     }
@@ -91,7 +99,7 @@ public final class View implements Closeable {
         return counts;
     }
 
-    /** Of the last entry that this view shows. */
+    /** Returns the LSN of the last entry that this view includes. */
     public Lsn lsn() {
         return lsn;
     }
@@ -100,7 +108,7 @@ public final class View implements Closeable {
         return dimension;
     }
 
-    /** To be told by every search that compares its queries with all recent rows: a fold pays when that has cost as much as it does. */
+    /** Records a scan of the memtables. Every search that scans them must call this, because the accumulated cost triggers a flush. */
     public void scanned(int queries) {
         Layer frozen = layers.frozen();
         if (frozen != null) frozen.rows().table().scanned((long) queries * frozen.rows().vectors());

@@ -1,4 +1,4 @@
-/** Applied rows that are not in Lucene yet, the fold that takes them there, and the view that every read uses. */
+/** The memtable for applied rows, its flush to Lucene, and the views that reads use. */
 @NullMarked
 package io.lynse.engine.memtable;
 

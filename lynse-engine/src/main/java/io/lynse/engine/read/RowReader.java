@@ -26,10 +26,10 @@ import java.util.TreeSet;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BitSetIterator;
 
-/** Reads rows of one view, tombstoned ones included. The view must be retained meanwhile. For use by one thread. */
+/** Reads rows from one view, including tombstoned rows. The view must stay retained during use. Not thread-safe. */
 public final class RowReader {
 
-    /** On the heap, of a row that was found: its id, its stamp and its place in the lists, about. */
+    /** The approximate heap size of one selected row: its id, its stamp and its list entries. */
     private static final long ROW_BYTES = 192;
 
     private final Scope scope;
@@ -41,7 +41,7 @@ public final class RowReader {
         this(Scope.all(view));
     }
 
-    /** @param scope the rows that {@link RowSelection.Where} means */
+    /** @param scope the rows that {@link RowSelection.Where} selects */
     public RowReader(Scope scope) {
         this.scope = scope;
         this.view = scope.view();
@@ -50,8 +50,10 @@ public final class RowReader {
     }
 
     /**
-     * @param memory where the rows lie
-     * @throws LynseException PayloadTooLarge, Overloaded when they do not fit into it
+     * Reads the selected rows.
+     *
+     * @param memory the request's memory, in which the result is allocated
+     * @throws LynseException PayloadTooLarge or Overloaded if the rows do not fit
      */
     public Rows read(RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory) throws IOException {
         memory.countHeap(ROW_BYTES * atMost(selection));
@@ -72,7 +74,7 @@ public final class RowReader {
         return new RowFinder(view).find(id);
     }
 
-    /** The names of all fields of all rows, sorted. Reads every row. */
+    /** Returns the sorted names of all fields in any row. This reads every row. */
     public List<String> fieldNames() throws IOException {
         var names = new TreeSet<String>();
         for (int p = 0; p < rows.length; p++) {

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** The first or the last n rows by order stamp, whatever the order in which they are offered. */
+/** Collects the first or last n rows by order stamp from rows offered in any order. */
 final class StampOrder {
 
     private final int n;
@@ -27,7 +27,7 @@ final class StampOrder {
         return new StampOrder(n, true);
     }
 
-    /** Whether a row with this clock may be among the n; spares reading the rest of it. */
+    /** Returns whether a row with this clock can be among the n rows, so that callers can skip reading the others. */
     boolean admits(long clock) {
         if (n == 0) return false;
         if (worstFirst.size() < n) return true;
@@ -35,7 +35,7 @@ final class StampOrder {
         return fromTheEnd ? clock >= worst : clock <= worst;
     }
 
-    /** Takes in a row that is admitted. */
+    /** Adds a row for which {@link #admits} returned true. */
     void offer(StoredRow row) {
         if (worstFirst.size() < n) {
             worstFirst.add(row);

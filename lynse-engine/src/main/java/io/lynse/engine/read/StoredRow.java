@@ -4,9 +4,9 @@ import io.lynse.model.OrderStamp;
 import io.lynse.model.RowId;
 import java.util.Comparator;
 
-/** Where a row lies in a view. */
+/** A row's id, stamp and location in a view. */
 record StoredRow(RowId id, OrderStamp stamp, int part, int row) {
 
-    /** The order of every listing. Two clocks may give the same stamp; then the id decides. */
+    /** The order of all row listings. Different clocks can produce equal stamps, so the id breaks ties. */
     static final Comparator<StoredRow> ORDER = Comparator.comparing(StoredRow::stamp).thenComparing(StoredRow::id, RowId.ORDER);
 }

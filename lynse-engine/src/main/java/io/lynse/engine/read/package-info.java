@@ -1,4 +1,4 @@
-/** Reads stored rows by id, or in the order of their stamps. */
+/** Reads stored rows by id or in stamp order. */
 @NullMarked
 package io.lynse.engine.read;
 

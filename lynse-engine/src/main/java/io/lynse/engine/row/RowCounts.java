@@ -1,13 +1,13 @@
 package io.lynse.engine.row;
 
 /**
- * What a collection counts over all entries that were applied to it.
+ * The counters of a collection over all applied entries.
  *
- * @param rows         stored rows, tombstoned ones included
- * @param rowsEver     rows ever inserted, compacted ones included
- * @param largestIntId ever stored; -1: none
- * @param holdsTextIds whether a text id was ever stored
- * @param largestStamp clock of the largest order stamp ever stored; 0: none
+ * @param rows the number of stored rows, including tombstoned ones
+ * @param rowsEver the number of rows ever inserted, including compacted ones
+ * @param largestIntId the largest integer id ever stored, or -1 if none
+ * @param holdsTextIds whether a string id was ever stored
+ * @param largestStamp the largest order stamp clock ever stored, or 0 if none
  */
 public record RowCounts(long rows, long tombstones, long rowsEver, long largestIntId, boolean holdsTextIds, long largestStamp) {
 
@@ -15,12 +15,12 @@ public record RowCounts(long rows, long tombstones, long rowsEver, long largestI
 
     public RowCounts {
         if (tombstones < 0 || tombstones > rows || rows > rowsEver || largestIntId < -1) {
-            throw new IllegalArgumentException("impossible counts: " + rows + " rows, " + tombstones + " tombstones, " + rowsEver
-                    + " ever, largest id " + largestIntId);
+            throw new IllegalArgumentException("invalid row counts: " + rows + " rows, " + tombstones + " tombstones, " + rowsEver
+                    + " ever inserted, largest id " + largestIntId);
         }
     }
 
-    /** The highest number taken by any row, text rows counted; -1 when there are none. The next one up is free. */
+    /** Returns the highest integer id in use, or -1 if there is none. Rows with string ids also use up a number. The next integer is always free. */
     public long maxId() {
         return Math.max(largestIntId, rowsEver - 1);
     }

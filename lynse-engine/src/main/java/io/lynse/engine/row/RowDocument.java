@@ -14,11 +14,9 @@ import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.util.BytesRef;
 
 /**
- * The Lucene document of a row. One instance writes many rows, one after the other: Lucene copies what it is given, and new
- * field objects for every row would cost more than the indexing of it. For use by one thread.
+ * Builds the Lucene document for a row. One instance is reused for many rows, because Lucene copies the values, and allocating new field objects would cost more than indexing them. Not thread-safe.
  *
- * <p>Fields: the {@link RowKey} as term and doc value; the row's field object (LDBF1) as one binary doc value; order stamp and
- * {@link RowHash} as numbers; the vector; and, only on rows that are or once were tombstoned, {@link #DELETED}.
+ * <p>A document has these fields: the {@link RowKey} as a term and a doc value, the row's fields (LDBF1) as a binary doc value, the order stamp and {@link RowHash} as numeric doc values, and the vector. Rows that have or had a tombstone also have {@link #DELETED}.
  */
 public final class RowDocument {
 
@@ -29,10 +27,7 @@ public final class RowDocument {
     public static final String HASH = "hash";
     public static final String VECTOR = "vector";
 
-    /**
-     * 1: the row has a tombstone; 0 or absent: it has none. A doc value, because Lucene updates these in place: setting and
-     * lifting a tombstone writes one sparse column anew and leaves the vectors alone, and the row stays readable meanwhile.
-     */
+    /** The tombstone flag: 1 if the row has a tombstone, and 0 or absent otherwise. It is a doc value, because Lucene can update those without reindexing. Changing a tombstone rewrites one sparse column but not the vectors, and the row stays readable. */
     public static final String DELETED = "deleted";
 
     private static final FieldType ID_TYPE = new FieldType();
@@ -57,10 +52,10 @@ public final class RowDocument {
     private final Document live = new Document();
     private final Document deleted = new Document();
 
-    /** @param dimension of the collection, at least 1 */
+    /** @param dimension the collection's dimension, at least 1 */
     public RowDocument(int dimension) {
         vector = new float[dimension];
-        // Nothing of ours asks Lucene for scores, so the function that its schema wants never runs.
+        // Lucene requires a similarity function, but Lynse never uses the field's function.
         vectorField = new KnnFloatVectorField(VECTOR, vector, VectorSimilarityFunction.EUCLIDEAN);
         for (IndexableField field : new IndexableField[] {id, fields, clock, place, hash, vectorField}) {
             live.add(field);
@@ -69,22 +64,22 @@ public final class RowDocument {
         deleted.add(new NumericDocValuesField(DELETED, 1L));
     }
 
-    /** Where to put the next row's vector before {@link #of} is called. */
+    /** Returns the array that the caller must fill with the row's vector before calling {@link #of}. */
     public float[] vector() {
         return vector;
     }
 
-    /** The key of an integer id, valid until the next call. */
+    /** Returns the key for an integer id. It is valid until the next call. */
     public BytesRef key(long intId) {
         RowKey.set(intKey, intId);
         return intKey;
     }
 
     /**
-     * The document of a row whose vector has been put in place; valid until the next call.
+     * Returns the document for a row whose vector has been copied into {@link #vector}. It is valid until the next call.
      *
-     * @param key     from {@link #key}, or of a text
-     * @param encoded the row's fields as LDBF1 object
+     * @param key the result of {@link #key}, or the key of a string id
+     * @param encoded the row's fields as an LDBF1 object
      */
     public Document of(BytesRef key, byte[] encoded, long stampClock, int stampPlace, boolean tombstoned) {
         fieldBytes.bytes = encoded;

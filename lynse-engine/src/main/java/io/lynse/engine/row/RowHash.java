@@ -5,11 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.apache.lucene.util.BytesRef;
 
-/**
- * 64-bit hash of what a row says: id, vector and fields, not its tombstone. It stands beside the row in Lucene, so that a
- * scrubber can tell damage, and sums of it are compared between members; it is the same on every machine. Not cryptographic.
- * The mixing step is that of fxhash with a final shift; four lanes keep the multiplier busy.
- */
+/** A non-cryptographic 64-bit hash of a row's id, vector and fields, excluding its tombstone. It is stored with the row so that a scrub can detect corruption, and members compare checksums built from it. It is the same on every machine. The mixing step is fxhash with a final shift, and four lanes keep the multiplier busy. */
 public final class RowHash {
 
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
@@ -22,8 +18,9 @@ public final class RowHash {
     }
 
     /**
-     * The hash of a row with all that belongs to its state: what a row adds to the sum that members compare.
-     * @param row from {@link #of}
+     * Returns a hash of the row's complete state, which is its contribution to the checksum that members compare.
+     *
+     * @param row the result of {@link #of}
      */
     public static long ofState(long row, long stampClock, int stampPlace, boolean tombstoned) {
         return mix(mix(mix(row, stampClock), stampPlace), tombstoned ? 1 : 0);

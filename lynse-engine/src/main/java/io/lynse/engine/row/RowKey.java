@@ -5,19 +5,21 @@ import java.nio.charset.StandardCharsets;
 import org.apache.lucene.util.BytesRef;
 
 /**
- * A row id as the bytes it has in Lucene, as a term and as a doc value:
+ * Encodes a row id as the bytes of its Lucene term and doc value:
  * <pre>
- * 0  1  type: 0 integer, 1 text
- * 1  8  integer: big-endian           or  1  n  text: UTF-8
+ * byte size
+ *    0    1  type: 0 for an integer, 1 for a string
+ *    1    8  integer, big-endian; or
+ *    1    n  string, UTF-8
  * </pre>
- * The unsigned order of these bytes is {@link RowId#ORDER}.
+ * The unsigned byte order of the keys equals {@link RowId#ORDER}.
  */
 public final class RowKey {
 
     private static final byte INT = 0;
     private static final byte TEXT = 1;
 
-    /** Length of the key of every integer id. */
+    /** The length of the key of an integer id. */
     public static final int INT_BYTES = 1 + Long.BYTES;
 
     private RowKey() {}
@@ -41,7 +43,7 @@ public final class RowKey {
         return new BytesRef(bytes);
     }
 
-    /** Makes {@code key} the key of an integer id. Its array holds at least {@link #INT_BYTES} and is written to. */
+    /** Overwrites {@code key} with the key of an integer id. Its array must have at least {@link #INT_BYTES} bytes. */
     public static void set(BytesRef key, long value) {
         byte[] bytes = key.bytes;
         bytes[0] = INT;

@@ -1,4 +1,4 @@
-/** A row's id, fields, tombstone and order stamp, and how it becomes a Lucene document. */
+/** The encoding of a row's id, fields, tombstone and order stamp as a Lucene document. */
 @NullMarked
 package io.lynse.engine.row;
 

@@ -16,17 +16,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A few platform threads that compute, one per core, while callers wait. More threads would only take the cache from each
- * other; callers that computed on their own virtual threads would keep the cores from all others, which nobody takes from them.
- */
+/** A pool with one platform thread per core for CPU-bound work. More threads would only compete for the CPU caches. Callers must not compute on their own virtual threads, which are not preempted and would starve other requests. */
 public final class ComputePool implements AutoCloseable {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ThreadPoolExecutor threads;
 
-    /** @param queueMax tasks that may wait */
+    /** @param queueMax the maximum number of queued tasks */
     public ComputePool(int threadCount, int queueMax) {
         threads = new ThreadPoolExecutor(
                 threadCount, threadCount, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queueMax),
@@ -38,9 +35,10 @@ public final class ComputePool implements AutoCloseable {
     }
 
     /**
-     * Runs tasks and waits for all.
-     * @return the results, in the order of the tasks
-     * @throws LynseException Overloaded when the queue is full, then none of the results is used; or what a task threw, an IOException as UncheckedIOException
+     * Runs the tasks and waits for all of them. An exception from a task is rethrown, with an IOException wrapped in an UncheckedIOException.
+     *
+     * @return the results, in task order
+     * @throws LynseException Overloaded if the queue is full. No result is returned in that case.
      */
     public <T> List<T> all(List<Callable<T>> tasks) {
         var running = new ArrayList<Future<T>>(tasks.size());
@@ -61,12 +59,12 @@ public final class ComputePool implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new LynseException(new LynseError.Unavailable("the read was interrupted", RETRY_AFTER), stopped);
         } finally {
-            // Without effect on those that are done. A task that runs keeps its view until it ends: the caller's wait may end first.
+            // This does not affect finished tasks. A running task may outlive the caller's wait, so it retains its own view.
             for (Future<T> future : running) future.cancel(false);
         }
     }
 
-    /** Takes no more; what runs ends by itself. */
+    /** Stops accepting tasks. Running tasks finish on their own. */
     @Override
     public void close() {
         threads.shutdown();
@@ -81,8 +79,8 @@ public final class ComputePool implements AutoCloseable {
     private static RuntimeException rethrown(ExecutionException failed) {
         return switch (failed.getCause()) {
             case RuntimeException known -> known;
-            case IOException files -> new UncheckedIOException("a read failed: " + files.getMessage(), files);
-            case null, default -> new IllegalStateException("a read failed: " + failed.getCause(), failed.getCause());
+            case IOException files -> new UncheckedIOException("read failed: " + files.getMessage(), files);
+            case null, default -> new IllegalStateException("read failed: " + failed.getCause(), failed.getCause());
         };
     }
 }

@@ -4,11 +4,11 @@ import io.lynse.memory.Machine;
 import java.time.Duration;
 
 /**
- * When segments get a one-byte copy for faster scans.
+ * Controls which segments are quantized for faster scans.
  *
- * @param rowsMin  smaller segments are scanned as they are, as long as no larger one has its copy
- * @param bytesMax most bytes of all copies together, outside the heap; 0: none is made
- * @param warmUp   longest time that the first copy waits for its kernels to be compiled; zero: not at all
+ * @param rowsMin the segment size that triggers quantization. Smaller segments are not quantized until a larger one has been.
+ * @param bytesMax the off-heap limit for all quantized vectors. With 0, quantization is disabled.
+ * @param warmUp the maximum time that the first quantization waits for the kernels to be compiled, or zero to skip the warm-up
  */
 public record CopySettings(int rowsMin, long bytesMax, Duration warmUp) {
 
@@ -20,15 +20,12 @@ public record CopySettings(int rowsMin, long bytesMax, Duration warmUp) {
         if (warmUp.isNegative()) throw new IllegalArgumentException("warmUp must not be negative: " + warmUp);
     }
 
-    /**
-     * From 16,384 rows on: the scan of fewer takes a millisecond or so, and the warm-up would compete with it. Up to an eighth of the
-     * memory of the machine or container (several nodes may share it), 3 s of warm-up.
-     */
+    /** Returns the defaults. The threshold is 16,384 rows, because smaller scans take about a millisecond and the warm-up would compete with them. The memory limit is an eighth of the machine or container, which several nodes may share. The warm-up is 3 s. */
     public static CopySettings defaults() {
         return new CopySettings(16_384, Machine.memoryBytes() / MEMORY_SHARE, Duration.ofSeconds(3));
     }
 
-    /** No copies. */
+    /** Returns these settings with quantization disabled. */
     public CopySettings none() {
         return new CopySettings(rowsMin, 0, warmUp);
     }

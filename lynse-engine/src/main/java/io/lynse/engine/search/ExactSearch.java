@@ -32,15 +32,11 @@ import org.apache.lucene.util.BytesRef;
 /**
  * Scans all vectors of a view for several queries at once.
  *
- * <p>The answer is exact, although the scan is float32: for inner product, L2 and cosine a kernel computes all rows, and every
- * row whose result, less the kernel's proven error bound, could still enter the best k is scored again in float64. Only
- * those scores are compared and returned (rounded to float32). About k ln(n/k) rows are scored twice. The other metrics are
- * computed in float64 right away.
+ * <p>The results are exact although the scan uses float32. For inner product, L2 and cosine, a kernel scores all rows. Each row that could be among the best k within the kernel's proven error bound is then rescored in float64. Only those scores are compared and returned, rounded to float32. About k ln(n/k) rows are rescored. Other metrics are computed directly in float64.
  *
- * <p>A block of rows stays in the processor's cache while all queries pass over it.
+ * <p>Rows are processed in blocks that stay in the CPU cache while all queries run over them.
  *
- * <p>A segment that has its one-byte copy is searched through that instead ({@link FlatScanner}), with the same answer: which of
- * the two scans runs may change from one search to the next.
+ * <p>A segment that has quantized vectors is searched with {@link FlatScanner} instead. Both scans return the same results, so the choice may change between searches.
  */
 final class ExactSearch {
 
@@ -57,10 +53,12 @@ final class ExactSearch {
     }
 
     /**
-     * @param queries each as long as the view's dimension
-     * @param k       at least 1
-     * @param beam    candidates to take from the graphs of the segments that have one; 0: scan everything
-     * @return per query, in their order, the best rows first
+     * Runs the search.
+     *
+     * @param queries vectors with the view's dimension
+     * @param k the number of results per query, at least 1
+     * @param beam the number of candidates to take from each segment's graph, or 0 to scan all rows
+     * @return the results of each query in order, best first
      */
     List<List<TopRows.Found>> run(Scope scope, Metric metric, float[][] queries, int k, int beam, OptionalDouble threshold) throws IOException {
         var scans = new QueryScan[queries.length];
@@ -75,7 +73,7 @@ final class ExactSearch {
         return Arrays.stream(scans).map(scan -> scan.top.bestFirst()).toList();
     }
 
-    /** @return the queries that the segment's graph has no answer for */
+    /** Searches the segment's graph and returns the queries that must fall back to a scan. */
     private static QueryScan[] walk(
             SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k, int beam)
             throws IOException {
@@ -117,7 +115,7 @@ final class ExactSearch {
 
     private void scanCopy(SegmentVectors copied, SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k)
             throws IOException {
-        // All queries share the pass, and so the bar that the least of them has reached.
+        // All queries share one pass, so use the loosest of their thresholds.
         float bar = scans[0].top.bar();
         for (QueryScan scan : scans) bar = metric.compareScores(scan.top.bar(), bar) > 0 ? scan.top.bar() : bar;
         var options = new ScanOptions(metric, k, part, new ScoreFloor(bar), new KeyOrder(segment));
@@ -136,7 +134,7 @@ final class ExactSearch {
         }
         var scan = new BlockScan(part, metric, ElementType.FLOAT32, queries, scans);
         int dimension = queries[0].length;
-        // Outside the heap like all that kernels ever see: one array among them would make the compiler's code several times slower for all.
+        // Kernels must only ever see off-heap memory. A single heap array would make their compiled code several times slower for all callers.
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment copied = arena.allocate((long) scan.blockRows * dimension * Float.BYTES, Float.BYTES);
             int size = part.part().size();
@@ -155,7 +153,7 @@ final class ExactSearch {
         }
     }
 
-    /** All queries over the vectors of one part, block by block. */
+    /** Scans the vectors of one part block by block, for all queries. */
     private final class BlockScan {
 
         private final ScanKernel kernel;
@@ -170,7 +168,7 @@ final class ExactSearch {
         private final double largestNorm;
         private final float[][] out;
 
-        /** @param elements of the rows that it is going to be given */
+        /** @param elements the storage type of the rows to scan */
         BlockScan(SearchedPart part, Metric metric, ElementType elements, float[][] queries, QueryScan[] scans) throws IOException {
             kernel = kernels.over(elements);
             this.part = part;
@@ -185,7 +183,7 @@ final class ExactSearch {
             out = new float[queries.length][blockRows];
         }
 
-        /** @param memory vectors of {@code count} rows, the first of them number {@code first} */
+        /** @param memory the vectors of {@code count} rows, starting with row number {@code first} */
         void run(MemorySegment memory, int first, int count) throws IOException {
             for (int done = 0; done < count; done += blockRows) {
                 int block = Math.min(blockRows, count - done);
@@ -203,7 +201,7 @@ final class ExactSearch {
         }
     }
 
-    /** One query on its way through the rows. */
+    /** The state of one query during a scan. */
     private static final class QueryScan {
 
         private final float[] query;
@@ -216,11 +214,11 @@ final class ExactSearch {
             this.query = query;
             this.distance = Distances.of(metric);
             this.norm = SegmentNorms.norm(query);
-            this.error = ScanKernel.errorBound(query.length) * 1.01; // and the roundings of norms and bounds themselves
+            this.error = ScanKernel.errorBound(query.length) * 1.01; // The extra 1% covers rounding in the norms and bounds.
             this.top = top;
         }
 
-        /** @param largest length of any vector in the part */
+        /** @param largest the largest norm of any vector in the part */
         void innerProducts(SearchedPart part, PartRows rows, int from, int count, float[] results, double largest)
                 throws IOException {
             double slack = error * norm * largest + Float.MIN_NORMAL;
@@ -257,19 +255,19 @@ final class ExactSearch {
             }
         }
 
-        /** Smallest inner product per length of the row that is worth a look. */
+        /** Returns the smallest inner product, per unit of row norm, that is worth rescoring. */
         private double cosineCut() {
             return (1 - top.bar() - 2 * error - 0x1p-20) * norm;
         }
 
-        /** What overflowed proves nothing, neither a sum on its way (NaN, or infinite while the whole is not) nor a cut. */
+        /** Returns whether a result is safely below the cutoff. Overflow proves nothing: a partial sum can be NaN or infinite although the exact sum is finite, and the cutoff can overflow too. */
         private static boolean isBelow(float result, double cut) {
             return result < cut && result != Float.NEGATIVE_INFINITY && cut != Double.POSITIVE_INFINITY;
         }
 
-        /** Rows with their exact scores, in any order. */
+        /** Offers rows with their exact scores, in any order. */
         void takeIn(SearchedPart part, PartRows rows, int[] found, float[] scores) throws IOException {
-            // By number, because the keys are read that way.
+            // Sort by row number, because keys are read fastest in that order.
             long[] places = IntStream.range(0, found.length).mapToLong(i -> (long) found[i] << 32 | i).sorted().toArray();
             for (long place : places) {
                 int row = (int) (place >>> 32);
@@ -284,7 +282,7 @@ final class ExactSearch {
             return top.admits((float) (score - tolerance)) || top.admits((float) (score + tolerance));
         }
 
-        /** Scores a row exactly. @return whether it is among the best now */
+        /** Scores a row exactly and returns whether it was admitted to the best k. */
         boolean score(SearchedPart part, PartRows rows, int row) throws IOException {
             float score = (float) distance.between(query, rows.vector(row));
             if (!top.admits(score)) return false;

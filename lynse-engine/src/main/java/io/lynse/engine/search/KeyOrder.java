@@ -7,10 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.lucene.util.BytesRef;
 
-/**
- * Equal scores by row id. Most often one row is compared with many in ascending order, so each side has its own reader and
- * remembers its last key. For one thread.
- */
+/** Breaks score ties by row id. One row is usually compared with many rows in ascending order, so each side of the comparison has its own reader and caches its last key. Not thread-safe. */
 final class KeyOrder implements TieOrder {
 
     private final Side left;
@@ -41,7 +38,7 @@ final class KeyOrder implements TieOrder {
         }
 
         BytesRef key(int wanted) throws IOException {
-            if (wanted != doc) key = rows.key(wanted); // valid until this side's next call
+            if (wanted != doc) key = rows.key(wanted); // Valid until the next call on this side.
             doc = wanted;
             return key;
         }

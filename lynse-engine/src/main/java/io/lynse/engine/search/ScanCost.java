@@ -1,9 +1,9 @@
 package io.lynse.engine.search;
 
 /**
- * What an exact search of a collection reads, as things stand.
+ * The amount of data that an exact search of a collection currently reads.
  *
- * @param bytes   of one-byte copies, and of the vectors themselves where there is no copy; rows that are scored a second time not counted
- * @param waiting segments of this node whose copy is still to be made: later searches will read less
+ * @param bytes the size of the quantized vectors, plus the full vectors of parts that are not quantized. Rescoring is not counted.
+ * @param waiting the number of segments on this node that are waiting for quantization. Later searches will read less.
  */
 public record ScanCost(long bytes, long waiting) {}

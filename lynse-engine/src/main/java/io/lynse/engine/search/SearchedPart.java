@@ -13,18 +13,18 @@ import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of a view, and which of its rows a search may find: live ones that the filter selects.
+ * One part of a view, with the rows that a search may return: the live rows that match the filter.
  *
- * @param number   place in the view's parts
- * @param selected null: there is no filter
- * @param size     rows that may be found, at most
+ * @param number the index of the part in the view
+ * @param selected the rows that match the filter, or null if there is no filter
+ * @param size an upper bound for the number of rows that may be returned
  */
 record SearchedPart(Part part, int number, @Nullable FixedBitSet selected, int size) implements AcceptRows {
 
-    /** One row is scored alone in the time in which a scan passes over so many. */
+    /** Scoring one row individually takes as long as scanning this many. */
     private static final int ROWS_PER_SCORE = 10;
 
-    /** A walk through a graph looks at one row in the time in which a scan passes over so many. */
+    /** Visiting one graph node takes as long as scanning this many rows. */
     private static final int ROWS_PER_VISIT = 15;
 
     static List<SearchedPart> of(Scope scope) {
@@ -42,7 +42,7 @@ record SearchedPart(Part part, int number, @Nullable FixedBitSet selected, int s
         return (selected == null || selected.get(row)) && part.isLive(row);
     }
 
-    /** The first row from there on that may be found; -1: none. */
+    /** Returns the first accepted row at or after {@code from}, or -1 if there is none. */
     int next(int from) {
         for (int row = from; row < part.size(); row++) {
             if (selected != null) row = selected.nextSetBit(row);
@@ -52,17 +52,17 @@ record SearchedPart(Part part, int number, @Nullable FixedBitSet selected, int s
         return -1;
     }
 
-    /** Whether it is faster to score these rows one by one than to scan all. */
+    /** Returns whether scoring the selected rows individually is faster than a full scan. */
     boolean isSparse() {
         return selected != null && (long) size * ROWS_PER_SCORE < part.size();
     }
 
-    /** Whether a walk through a graph is shorter than a scan: the fewer rows the filter selects, the more it passes over. */
+    /** Returns whether a graph search is faster than a scan. The more selective the filter, the more nodes a graph search must visit. */
     boolean isWalked(int beam) {
         return selected == null || size > GraphSearch.visits(beam) * ROWS_PER_VISIT;
     }
 
-    /** As a walk through the segment's graph asks for them; null: all. */
+    /** Returns the accepted rows for a graph search, or null if all rows are accepted. */
     @Nullable Bits bits() {
         if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) return null;
         return new Bits() {

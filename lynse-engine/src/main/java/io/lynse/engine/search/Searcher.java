@@ -26,13 +26,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Answers queries from one view. HNSW is answered through graphs, every other index mode exactly for now. Safe for several threads. */
+/** Runs queries against one view. HNSW modes use the graphs, and all other index modes use exact search. Thread-safe. */
 public final class Searcher {
 
-    /** Queries that share one scan at least: below that, splitting them over threads only reads the vectors more often. */
+    /** The minimum number of queries per scan. Splitting smaller batches across threads would only read the vectors more often. */
     private static final int QUERIES_PER_SCAN = 4;
 
-    /** A hit's fields are read, gathered in a buffer that grows, and made into text. */
+    /** A hit's fields are copied about this often: read, collected in a growing buffer, and converted to text. */
     private static final long FIELD_COPIES = 4;
 
     private final ComputePool pool;
@@ -44,14 +44,14 @@ public final class Searcher {
     }
 
     /**
-     * Blocks; the caller retains the view meanwhile.
+     * Runs the queries and waits for the results. The caller must keep the view retained.
      *
-     * @param scope   which rows may be found
-     * @param index   whose graphs may be used, where segments have one; null: scan
-     * @param queries each finite and as long as the view's dimension
-     * @param memory  counts the fields of the answers
-     * @return one answer per query, in their order
-     * @throws LynseException Overloaded; Unavailable
+     * @param scope the rows that may be returned
+     * @param index the index whose graphs may be used, or null to scan all rows
+     * @param queries vectors with finite components and the view's dimension
+     * @param memory charged for the fields of the results
+     * @return one result per query, in order
+     * @throws LynseException Overloaded or Unavailable
      */
     public List<Hits> search(Scope scope, Metric metric, @Nullable HnswIndex index, float[][] queries, Query.Options options, RequestMemory memory) {
         View view = scope.view();
@@ -69,7 +69,7 @@ public final class Searcher {
         return pool.all(tasks).stream().flatMap(List::stream).toList();
     }
 
-    /** Live rows that a search scans although it may use graphs, at most: no graph of the metric has them. */
+    /** Returns an upper bound for the live rows that a graph search must still scan, because no graph for the metric covers them. */
     public static long unlinkedRows(View view, Metric metric) {
         long rows = 0;
         for (SegmentView segment : view.segments()) {
@@ -79,7 +79,7 @@ public final class Searcher {
         return Math.min(rows, view.counts().live());
     }
 
-    /** Candidates to take from graphs; 0: none, everything is scanned. Hits within a threshold may be many: they are never approximate. */
+    /** Returns the number of candidates to take from each graph, or 0 to scan all rows. A threshold search can have many hits, so it is always exact. */
     private static int beam(Metric metric, @Nullable HnswIndex index, Query.Options options) {
         if (index == null || index.graph().metric() != metric || options.threshold().isPresent()) return 0;
         return Math.max(options.k(), Math.max(options.beam(), index.beam()));

@@ -22,27 +22,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one-byte copies of this node's segments: a cache that a search may do without. The first search that would use a copy asks
- * for it and answers from the vectors themselves; one thread makes the copies behind its back.
+ * An optional cache of the quantized vectors of this node's segments. The first search that could use an entry requests it and scans the full vectors. A background thread then quantizes the segment.
  *
- * <p>A copy belongs to a Lucene <em>core</em>, which is what all views of a segment have in common, whatever was deleted between
- * them. It is freed when Lucene closes the core, so never under a search, which retains its view, nor under the thread that makes
- * it, which retains the segment. Safe for several threads.
+ * <p>An entry is keyed by the Lucene <em>core</em>, which all views of a segment share regardless of deletions. It is freed when Lucene closes the core. That cannot happen during a search, which retains its view, or during quantization, which retains the segment. Thread-safe.
  */
 public final class SegmentCopies implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SegmentCopies.class);
 
-    /** Segments that may wait; of those turned away the next search asks again. */
+    /** The maximum number of queued segments. The next search requests a rejected segment again. */
     private static final int QUEUE_MAX = 1_024;
 
-    /**
-     * From here on a copy pays once the kernels are compiled for others. A stream of single writes leaves its rows in segments of this size
-     * for long, and each would take four times as long to scan.
-     */
+    /** The size threshold once the kernels have been compiled for another segment. Single-row writes leave rows in segments of this size for a long time, and each would take four times longer to scan without quantization. */
     private static final int WARM_ROWS_MIN = 1_024;
 
-    /** What became of a segment: asked for while there are no vectors, unless making them failed, which is not tried again. */
+    /** The state of one segment. It is pending while {@code ready} is null, unless quantization failed. Failures are not retried. */
     private static final class Copy {
         volatile @Nullable SegmentVectors ready;
         volatile boolean failed;
@@ -53,10 +47,10 @@ public final class SegmentCopies implements AutoCloseable {
     private final Map<Object, Copy> byCore = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final ThreadPoolExecutor maker;
-    private boolean warm; // used by the one thread only
+    private boolean warm; // Accessed only by the background thread.
     private volatile boolean warmingUp;
     private volatile boolean closing;
-    private volatile boolean made; // any copy, ever
+    private volatile boolean made; // Whether any segment has ever been quantized.
 
     public SegmentCopies(CopySettings settings) {
         this.settings = settings;
@@ -66,10 +60,7 @@ public final class SegmentCopies implements AutoCloseable {
                 Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name("lynse-copies").factory());
     }
 
-    /**
-     * The segment's vectors with their copy, for as long as the caller retains the view. Does not block.
-     * @return null: there is none (yet)
-     */
+    /** Returns the segment's vectors if they are quantized, and otherwise requests quantization and returns null. Does not block. The result is valid while the caller retains the view. */
     @Nullable SegmentVectors find(SegmentView segment) {
         MemorySegment mapped = segment.vectors().memory();
         CacheHelper core = segment.reader().getCoreCacheHelper();
@@ -80,7 +71,7 @@ public final class SegmentCopies implements AutoCloseable {
         return known == null ? null : known.ready;
     }
 
-    /** What one exact search reads; asks for the copies as one would. */
+    /** Returns how much data one exact search reads. Like a search, this requests any missing quantization. */
     public ScanCost cost(View view) {
         long read = 0;
         for (SegmentView segment : view.segments()) {
@@ -91,17 +82,17 @@ public final class SegmentCopies implements AutoCloseable {
         return new ScanCost(read, pending());
     }
 
-    /** Of all copies, made and being made. */
+    /** Returns the size of all quantized vectors, including those being built. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** Segments whose copy was asked for and is not decided yet. */
+    /** Returns the number of segments that are waiting for quantization. */
     public long pending() {
         return byCore.values().stream().filter(copy -> copy.ready == null && !copy.failed).count();
     }
 
-    /** Makes no more copies, and waits until the one that is being made is given up. Those that there are live as long as their segments. */
+    /** Stops quantizing and waits until the running task is cancelled. Existing entries live as long as their segments. */
     @Override
     public void close() {
         closing = true;
@@ -117,7 +108,7 @@ public final class SegmentCopies implements AutoCloseable {
         if (interrupted) Thread.currentThread().interrupt();
     }
 
-    /** Has the kernels compiled, so that the first copy need not wait for it. Does not block. */
+    /** Starts the kernel warm-up in the background, so that the first quantization need not wait for it. */
     public void warmUpSoon() {
         if (!usable) return;
         try {
@@ -127,7 +118,7 @@ public final class SegmentCopies implements AutoCloseable {
                 warmingUp = false;
             });
         } catch (RejectedExecutionException fullOrClosed) {
-            warmingUp = false; // then the first copy does it, if there still is one
+            warmingUp = false; // The first quantization, if any, does the warm-up instead.
         }
     }
 
@@ -148,7 +139,7 @@ public final class SegmentCopies implements AutoCloseable {
 
     private void make(LeafReader reader, CacheHelper core, SegmentVectors vectors, Copy copy) {
         if (!reader.tryIncRef()) {
-            // This view of the segment is gone. If a later one is there, its search asks again.
+            // This reader is closed. A search on a later reader of the segment will request it again.
             byCore.remove(core.getKey());
             return;
         }
@@ -159,7 +150,7 @@ public final class SegmentCopies implements AutoCloseable {
             }
             fill(core, vectors, copy);
         } catch (Exception failure) {
-            log.atWarn().addKeyValue("segment", reader).setCause(failure).log("segment not released");
+            log.atWarn().addKeyValue("segment", reader).setCause(failure).log("failed to release segment after quantization");
         }
     }
 
@@ -179,7 +170,7 @@ public final class SegmentCopies implements AutoCloseable {
             copy.failed = true;
             free(vectors);
             core.addClosedListener(byCore::remove);
-            log.atWarn().addKeyValue("rows", vectors.rows()).setCause(failure).log("no copy for a segment, its searches are slower");
+            log.atWarn().addKeyValue("rows", vectors.rows()).setCause(failure).log("failed to quantize segment; its searches will be slower");
         }
     }
 
@@ -194,7 +185,7 @@ public final class SegmentCopies implements AutoCloseable {
         return false;
     }
 
-    /** Before the first copy can be used: until they are compiled, these kernels are slower than the scan that they replace. */
+    /** Warms up the kernels before the first quantized scan. Until they are compiled, they are slower than the scan that they replace. */
     private void warmUp() {
         if (warm || settings.warmUp().isZero()) return;
         warm = true;

@@ -7,16 +7,13 @@ import java.util.OptionalDouble;
 import java.util.PriorityQueue;
 import org.apache.lucene.util.BytesRef;
 
-/**
- * The best k rows seen so far. Ties, at the k-th place too, go to the smaller id, so the answer does not depend on the order
- * in which rows are seen. For use by one thread.
- */
+/** Collects the best k rows. Ties, including at the k-th position, go to the smaller id, so the result does not depend on the order in which rows are offered. Not thread-safe. */
 final class TopRows {
 
     /**
-     * @param part place in the view's parts
-     * @param row  number in the part
-     * @param key  of the row's id
+     * @param part the index of the part in the view
+     * @param row the row number within the part
+     * @param key the encoded row id
      */
     record Found(float score, int part, int row, BytesRef key) {}
 
@@ -26,7 +23,7 @@ final class TopRows {
     private final Comparator<Found> bestFirst;
     private final PriorityQueue<Found> worstFirst;
 
-    /** @param threshold compared as float32, as scores are: a client that asks with a score it was given finds that row */
+    /** @param threshold the worst acceptable score. It is compared as float32, so that a client that passes back a returned score finds that row. */
     TopRows(Metric metric, int k, OptionalDouble threshold) {
         this.metric = metric;
         this.k = k;
@@ -35,7 +32,7 @@ final class TopRows {
         this.worstFirst = new PriorityQueue<>(bestFirst.reversed());
     }
 
-    /** A row whose score is worse than this cannot enter. Infinite, in the bad direction, while any may. */
+    /** Returns the worst score that can still enter the result, or the worst possible infinity if any score can. */
     float bar() {
         if (worstFirst.size() == k) {
             float worst = worstFirst.element().score;
@@ -46,13 +43,13 @@ final class TopRows {
         return metric.higherIsBetter() ? Float.NEGATIVE_INFINITY : Float.POSITIVE_INFINITY;
     }
 
-    /** Whether a score may enter; on a tie the id decides. */
+    /** Returns whether a row with this score can enter the result. The id decides a tie. */
     boolean admits(float score) {
         if (threshold.isPresent() && !(metric.compareScores(score, (float) threshold.getAsDouble()) <= 0)) return false;
         return worstFirst.size() < k || metric.compareScores(score, worstFirst.element().score) <= 0;
     }
 
-    /** Takes in a row whose score is admitted. */
+    /** Adds a row for which {@link #admits} returned true. */
     void offer(Found row) {
         if (worstFirst.size() < k) {
             worstFirst.add(row);

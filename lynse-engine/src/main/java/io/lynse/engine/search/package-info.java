@@ -1,4 +1,4 @@
-/** One local search: scan, keep the best k, order them. */
+/** Local vector search: scans a view, and collects and orders the best k rows. */
 @NullMarked
 package io.lynse.engine.search;
 

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.DoubleSupplier;
 
-/** Tells when half of the machine, or of the container, is unused. */
+/** Detects when at least half of the CPU capacity of the machine or container is idle. */
 public final class SpareTime {
 
     private static final double USED_MAX = 0.5;
@@ -12,7 +12,12 @@ public final class SpareTime {
     private final DoubleSupplier machineLoad;
     private final DoubleSupplier ownLoad;
 
-    /** @param machineLoad 0 to 1, since it was asked the last time; negative: not known yet @param ownLoad the part of it that is this process's */
+    /**
+     * Creates a detector from two load sources.
+     *
+     * @param machineLoad the CPU load from 0 to 1 since the previous call, or negative if not known yet
+     * @param ownLoad the part of that load caused by this process
+     */
     SpareTime(DoubleSupplier machineLoad, DoubleSupplier ownLoad) {
         this.machineLoad = machineLoad;
         this.ownLoad = ownLoad;
@@ -23,14 +28,14 @@ public final class SpareTime {
         return new SpareTime(system::getCpuLoad, system::getProcessCpuLoad);
     }
 
-    /** Whether others left so much since the last call. */
+    /** Returns whether other processes used at most half of the CPU since the last call. */
     boolean is() {
         double machine = machineLoad.getAsDouble();
         double own = ownLoad.getAsDouble();
         return machine >= 0 && own >= 0 && machine - own <= USED_MAX;
     }
 
-    /** Whether this process did, too. */
+    /** Returns whether all processes, including this one, used at most half of the CPU since the last call. */
     boolean isQuiet() {
         double machine = machineLoad.getAsDouble();
         return machine >= 0 && machine <= USED_MAX;

@@ -39,15 +39,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the way of a write compiled before the first one comes: a cold JVM needs twice the CPU for the first 60,000 rows. Made-up rows
- * are decoded, applied and folded into a collection of their own, without a log and without forcing anything to disk. Its folder is always the
- * same one, so that a start clears away what a killed process left. That costs about 1.6 CPU-seconds, most of it in the compiler, so it is done
- * while others leave half of the machine unused, and given up as soon as there is real work or the time is over. Then the kernels of exact
- * search follow: after real work has begun in the first quiet moment, for a replica may be asked nothing until it takes over.
+ * Triggers JIT compilation of the write path before the first write arrives. A cold JVM needs twice the CPU for the first 60,000 rows.
+ *
+ * <p>Synthetic rows are decoded, applied and flushed into a scratch collection, without a log and without fsync. The collection always uses the same directory, so that startup removes what a killed process left behind. The warm-up costs about 1.6 CPU-seconds, mostly in the compiler. It therefore runs only while other processes use at most half of the CPU, and stops when real work arrives or the wait times out.
+ *
+ * <p>The exact search kernels are warmed up next. If real work has already begun, that happens at the first idle moment, because a replica may receive no search until it is promoted.
  */
 public final class StartWarmUp implements AutoCloseable {
 
-    /** More rows bring no more: what they leave cold is not theirs to warm. */
+    /** More batches would not help: the code that remains cold is not reached by these rows. */
     static final int BATCHES = 20;
 
     private static final Logger log = LoggerFactory.getLogger(StartWarmUp.class);
@@ -66,14 +66,15 @@ public final class StartWarmUp implements AutoCloseable {
     private final BooleanSupplier isBusy;
     private final Runnable kernels;
     private final Thread thread;
-    private long lookedAt; // when there was spare time; 0: there was none
-    private final CountDownLatch stop = new CountDownLatch(1); // not an interrupt: Lucene would lose its files by that
+    private long lookedAt; // when spare CPU was last observed, or 0 if there was none
+    private final CountDownLatch stop = new CountDownLatch(1); // not an interrupt, which would close Lucene's files
 
     /**
-     * Begins nothing yet.
-     * @param folder  for this alone; it is there only while it is needed
-     * @param isBusy  whether there is real work: the rest is left out
-     * @param kernels what is to follow
+     * Creates a warm-up that is not started yet.
+     *
+     * @param folder a dedicated directory, which exists only during the warm-up
+     * @param isBusy whether there is real work, which ends the write warm-up
+     * @param kernels warms up the search kernels afterwards
      */
     public StartWarmUp(Path folder, SpareTime spare, BooleanSupplier isBusy, Runnable kernels) {
         this.folder = folder;
@@ -91,7 +92,7 @@ public final class StartWarmUp implements AutoCloseable {
         return thread.isAlive();
     }
 
-    /** Gives up and waits until everything is cleared away. */
+    /** Cancels the warm-up and waits until its files are deleted. */
     @Override
     public void close() {
         stop.countDown();
@@ -115,14 +116,18 @@ public final class StartWarmUp implements AutoCloseable {
             } finally {
                 delete(folder);
             }
-            if (batches > 0) log.atInfo().addKeyValue("rows", batches * ROWS).log("writes warmed up");
+            if (batches > 0) log.atInfo().addKeyValue("rows", batches * ROWS).log("write path warmed up");
             if (batches == BATCHES && awaitSpareTime() || awaitQuiet()) kernels.run();
         } catch (IOException | RuntimeException failure) {
-            log.atWarn().setCause(failure).log("no warm-up, the first writes are slower");
+            log.atWarn().setCause(failure).log("warm-up failed; the first writes will be slower");
         }
     }
 
-    /** @param goOn asked before every batch @return batches that were written */
+    /**
+     * Writes the synthetic batches and returns how many were written.
+     *
+     * @param goOn checked before every batch
+     */
     static int write(Path folder, BooleanSupplier goOn) {
         try (var folds = new Folds(FoldLimits.DEFAULT.withRows(FOLD_ROWS), RECENT_BYTES, 1, FoldObserver.NONE);
                 var collection = Collection.open(folder, COLLECTION, DIMENSION, ElementType.FLOAT32, Lsn.NONE, Lsn.NONE, folds, null,
@@ -138,13 +143,13 @@ public final class StartWarmUp implements AutoCloseable {
         }
     }
 
-    /** As it comes out of the log. */
+    /** Encodes and decodes a batch, as if it were read from the log. */
     private static RowBatch decoded(RowBatch request) {
         ByteString message = Wire.writeRows(COLLECTION, request, 1, new byte[WRITE_ID_BYTES]).toByteString();
         Operation entry = EntryDecoder.decode(EntryType.WRITE_ROWS.getNumber(), EntryDecoder.VERSION, message.asReadOnlyByteBuffer()).entry();
         return switch (entry) {
             case Entry.WriteRows(_, RowBatch batch, _) -> batch;
-            default -> throw new IllegalStateException("a batch was not decoded as one: " + entry);
+            default -> throw new IllegalStateException("warm-up batch was decoded as another entry type: " + entry);
         };
     }
 
@@ -159,12 +164,12 @@ public final class StartWarmUp implements AutoCloseable {
         return new RowBatch(WriteKind.ADD, Vectors.of(vectors), null, FieldBlock.of(fields));
     }
 
-    /** @return false: there is real work, or no spare time for long, or the engine is closing */
+    /** Waits for spare CPU. Returns false if real work arrives, the wait times out, or the engine is closing. */
     private boolean awaitSpareTime() {
         long end = System.nanoTime() + WAIT_MAX.toNanos();
         while (stop.getCount() > 0 && !isBusy.getAsBoolean()) {
             long now = System.nanoTime();
-            if (lookedAt != 0 && now - lookedAt < TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)) return true; // too short a time to tell
+            if (lookedAt != 0 && now - lookedAt < TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)) return true; // too soon for a new load sample
             if (spare.is()) {
                 lookedAt = now;
                 return true;
@@ -180,14 +185,14 @@ public final class StartWarmUp implements AutoCloseable {
         return false;
     }
 
-    /** @return false: the engine is closing */
+    /** Waits until the machine is idle. Returns false if the engine is closing. */
     private boolean awaitQuiet() {
         try {
             while (!stop.await(QUIET_MILLIS, TimeUnit.MILLISECONDS)) {
                 if (spare.isQuiet()) return true;
             }
         } catch (InterruptedException stray) {
-            // as if it were closing
+            // Treat an interrupt as a close.
         }
         return false;
     }

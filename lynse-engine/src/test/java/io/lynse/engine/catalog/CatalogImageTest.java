@@ -48,19 +48,19 @@ class CatalogImageTest {
         assertThat(image.isUnused(new CollectionId(7))).isFalse();
     }
 
-    /** Clients create at the same time, and groups are away: ids come in any order. */
+    /** Ids can arrive in any order, because clients create collections concurrently and groups can be unavailable. */
     @Test
     void anIdThatWasOvertakenIsStillUnused() {
         CatalogImage image = EMPTY.with(record(2, "a", "x")).with(record(7, "a", "y"));
         assertThat(unused(image)).containsExactly(1L, 3L, 4L, 5L, 6L, 8L);
         image = image.with(record(4, "a", "z")).with(record(1, "a", "w"));
         assertThat(unused(image)).containsExactly(3L, 5L, 6L, 8L);
-        assertThat(unused(image.without(new CollectionId(4)))).as("what was there is not").containsExactly(3L, 5L, 6L, 8L);
-        assertThat(unused(image.without(new CollectionId(5)))).as("a drop may overtake what it drops").containsExactly(3L, 6L, 8L);
+        assertThat(unused(image.without(new CollectionId(4)))).as("a dropped id stays used").containsExactly(3L, 5L, 6L, 8L);
+        assertThat(unused(image.without(new CollectionId(5)))).as("a drop may arrive before its create").containsExactly(3L, 6L, 8L);
         assertThat(unused(image.without(new CollectionId(8)))).containsExactly(3L, 5L, 6L);
     }
 
-    /** A replayed entry must meet the dimension as it was then, or it would be refused for another reason. */
+    /** A replayed entry must see the dimension as of its own LSN, or it would be rejected for a different reason. */
     @Test
     void theDimensionIsUnknownToTheEntriesUpToTheOneThatFixedIt() {
         CollectionRecord fixed = record(1, "a", "x").withDimension(384, new Lsn(5));

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An entry that waits for a fold which never comes, because the collection failed meanwhile, ends all the same. */
+/** Checks that a write blocked on a flush is released when its collection fails or closes before that flush runs. */
 class FoldWaitIT {
 
     @TempDir
@@ -35,7 +35,7 @@ class FoldWaitIT {
     private final CountDownLatch waiting = new CountDownLatch(1);
     private final CountDownLatch go = new CountDownLatch(1);
 
-    /** The one thread that folds stands still in the first fold. */
+    /** Blocks the only flush thread in its first flush. */
     private final FoldObserver observer = new FoldObserver() {
         @Override
         public void reached(FoldPhase phase) {

@@ -33,7 +33,7 @@ import org.apache.lucene.store.MMapDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Segments whose vectors were written under the name of Lucene's own format, as the first versions of this program did. */
+/** Tests segments whose vectors use Lucene's stock format name, as written by older Lynse versions. */
 class FormerSegmentsIT {
 
     private static final int ROWS = 3_000;
@@ -60,7 +60,7 @@ class FormerSegmentsIT {
         }
     }
 
-    /** Nobody takes one kind of numbers for the other: the collection says what is wrong, and answers nothing. */
+    /** Float32 vectors must never be read as float16. Opening fails with an error that names both types. */
     @Test
     void areRefusedByACollectionOfFloat16() throws IOException {
         writeAsBefore();
@@ -68,7 +68,7 @@ class FormerSegmentsIT {
             assertThatThrownBy(() -> Collection.open(
                             directory, new CollectionId(1), DIMENSION, ElementType.FLOAT16, Lsn.NONE, new Lsn(5), folds, null, indexing, Long.MAX_VALUE))
                     .isInstanceOf(CollectionUnavailableException.class)
-                    .hasMessageContainingAll(directory.toString(), "vectors of float32 where float16 is wanted");
+                    .hasMessageContainingAll(directory.toString(), "stores float32 vectors, but the collection uses float16");
         }
     }
 

@@ -20,7 +20,7 @@ class OpenCollectionsTest {
     @TempDir
     Path directory;
 
-    /** A read that began before its node stopped, or before its copy was replaced, must not be told that there is no such collection. */
+    /** A read that began before the node stopped, or before its data was replaced, must not get a not-found error. */
     @Test
     void whatIsClosedIsNotSaidToBeMissing() {
         try (var folds = new Folds(FoldLimits.DEFAULT, 1 << 20, 1, FoldObserver.NONE)) {

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A mapped file loses its pages under the collection: to the JVM that is as if the disk did not give them. */
+/** Truncates a mapped file while the collection is open. To the JVM, this looks like a disk read error. */
 class UnreadablePageIT {
 
     private static final int DIMENSION = 256;
@@ -40,7 +40,7 @@ class UnreadablePageIT {
             try (Collection collection = open(new Lsn(2), folds, indexing)) {
                 for (Path file : vectors()) Files.write(file, new byte[0]);
                 collection.verify();
-                assertThat(collection.failure()).hasMessageContaining("the disk does not give a part");
+                assertThat(collection.failure()).hasMessageContaining("I/O error while reading a memory-mapped");
             }
         }
     }

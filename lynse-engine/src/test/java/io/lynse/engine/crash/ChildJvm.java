@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts a main class of the test class path in a JVM of its own. */
+/** Starts a main class from the test class path in a child JVM. */
 public final class ChildJvm {
 
     private static final int FAILED = 1;
@@ -15,12 +15,12 @@ public final class ChildJvm {
 
     private ChildJvm() {}
 
-    /** Its output comes to the caller, errors with it. */
+    /** Starts the child with standard error merged into standard output. */
     public static Process start(Class<?> main, int heapMib, String... arguments) throws IOException {
-        return start(List.of("-XX:TieredStopAtLevel=1"), main, heapMib, arguments); // it lives for a second or two
+        return start(List.of("-XX:TieredStopAtLevel=1"), main, heapMib, arguments); // The child runs for only a second or two.
     }
 
-    /** As above, with further options of the JVM. */
+    /** Starts the child with additional JVM options. */
     public static Process start(List<String> options, Class<?> main, int heapMib, String... arguments) throws IOException {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -37,11 +37,11 @@ public final class ChildJvm {
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    /** The main method of a child: what it throws ends the process, and so does a hang, with the stacks of all threads. */
+    /** Runs the main method of a child and then halts. An exception or a timeout gives a non-zero exit code, and a timeout also prints a thread dump. */
     public static void endsWithin(Duration most, Runnable main) {
         Thread.ofPlatform().daemon().name("watchdog").start(() -> {
             LockSupport.parkNanos(most.toNanos());
-            throw hung("the whole of it");
+            throw hung("main method");
         });
         try {
             main.run();
@@ -52,9 +52,9 @@ public final class ChildJvm {
         Runtime.getRuntime().halt(0);
     }
 
-    /** Ends this process, with the stacks of all threads. */
+    /** Prints a thread dump and halts this process. */
     static IllegalStateException hung(String what) {
-        System.out.println("not done in time: " + what);
+        System.out.println("timed out: " + what);
         Thread.getAllStackTraces().forEach((thread, stack) -> {
             System.out.println(thread);
             for (StackTraceElement frame : stack) System.out.println("    " + frame);

@@ -9,16 +9,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A byte of a data directory is changed, or a file loses its end: {@value #DAMAGES} times over every kind of file, the last
- * acknowledged record and the graph included. The engine opens and has everything; or one collection is unavailable, names its
- * folder, and the others have everything and take writes; or the copy is quarantined, or refused, and the file is named. It never hangs,
- * never needs memory (96 MiB of heap), and never answers with other rows than those that were written.
+ * Changes one byte of a data directory or truncates one file, {@value #DAMAGES} times across every kind of file, including the last acknowledged record and the graph. One of these outcomes must follow:
+ * <ul>
+ * <li>The engine opens with all data.
+ * <li>One collection is unavailable with an error that names its directory. The others have all data and accept writes.
+ * <li>The engine is quarantined or fails to open, with an error that names the file.
+ * </ul>
+ * The engine must never hang, exceed a 96 MiB heap, or return rows that differ from those written.
  *
- * <p>{@code -Dlynse.test.damages=N} makes N damages from {@code -Dlynse.test.damage=FIRST} (0) on. Every kind of file comes in turn, so each has a share of any N.
+ * <p>{@code -Dlynse.test.damages=N} runs N corruptions, starting at number {@code -Dlynse.test.damage=FIRST} (default 0). The file kinds rotate, so any N covers them evenly.
  */
 class CorruptionIT {
 
-    private static final int DAMAGES = 62; // two of each kind of file
+    private static final int DAMAGES = 62; // Two for each kind of file.
     private static final int HEAP_MIB = 96;
 
     @TempDir

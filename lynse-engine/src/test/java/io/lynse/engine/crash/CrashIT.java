@@ -18,17 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An engine in a child process, under a mixed load, is killed with SIGKILL again and again in the same directory: at a chosen change of
- * the disk in every {@link Phase}, or by this process at any instant. Whoever opens the directory next (the next child, killed
- * in its recovery now and then) finds a state that is exactly that after some operation between the last one acknowledged and
- * the last one begun: no row lost, none that nobody wrote, none that was deleted, no entry in part.
+ * Repeatedly kills an engine under mixed load with SIGKILL and restarts it in the same directory. The child process kills itself at a chosen disk operation in each {@link Phase}, or the parent kills it at an arbitrary time. Some children are killed during recovery.
  *
- * <p>{@code -Dlynse.crash.kills=N} (20) and {@code -Dlynse.seed=N} (1) choose how often and which load; instants differ from run to run.
+ * <p>The recovered state must be exactly the state after some operation between the last one acknowledged and the last one submitted. No row may be lost, invented or resurrected, and no entry may be partially applied.
+ *
+ * <p>{@code -Dlynse.crash.kills=N} (default 20) sets the number of kills, and {@code -Dlynse.seed=N} (default 1) selects the workload. The timing of the kills varies between runs.
  */
 class CrashIT {
 
     private static final int KILLS = Integer.getInteger("lynse.crash.kills", 20);
-    private static final int KILLS_PER_LIFE = 8; // in one directory
+    private static final int KILLS_PER_LIFE = 8; // Per data directory.
     private static final long SEED = Long.getLong("lynse.seed", 1);
 
     @TempDir
@@ -48,8 +47,8 @@ class CrashIT {
         for (int kills = 0, life = 0; kills < KILLS; kills += KILLS_PER_LIFE, life++) {
             live(life, Math.min(KILLS_PER_LIFE, KILLS - kills));
         }
-        System.out.printf("seed %d: %d kills, by phase %s, by the parent at any instant %d, point not reached %d; "
-                        + "%d operations acknowledged, all there; of %d in doubt %d there, in order and whole%n",
+        System.out.printf("seed %d: %d kills, by phase %s, by the parent %d, kill point not reached %d; "
+                        + "%d operations acknowledged and recovered; of %d in doubt, %d recovered intact and in order%n",
                 SEED, KILLS, killsByPhase, byParent, missed, acknowledged, inDoubt, inDoubtKept);
         if (KILLS >= 40) assertThat(killsByPhase).containsOnlyKeys(Phase.values());
     }
@@ -59,7 +58,7 @@ class CrashIT {
         var load = new Load(SEED * 1_000 + life);
         var ledger = new OperationLedger();
         for (int incarnation = 1; incarnation <= kills; incarnation++) {
-            String where = "seed %d, life %d, incarnation %d".formatted(SEED, life, incarnation);
+            String where = "seed %d, scenario %d, incarnation %d".formatted(SEED, life, incarnation);
             run(directory, load, incarnation, ledger, where);
         }
         try (Engine engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log())) {
@@ -80,7 +79,7 @@ class CrashIT {
         int nth = 1 + random.nextInt(switch (phase) {
             case APPEND, SYNC, APPLY -> 150;
             case RECOVERY, FOLD, PREPARE, CATALOG, FINISH -> 20;
-            case LARGE_ENTRY, MERGE, COMPACTION, TRIM, DROP -> 5; // seldom
+            case LARGE_ENTRY, MERGE, COMPACTION, TRIM, DROP -> 5; // These phases are rare.
         });
         int killAfter = 1 + random.nextInt(150);
         Process child = ChildJvm.start(DoomedEngine.class, 512,
@@ -103,7 +102,7 @@ class CrashIT {
                     case "begun" -> ledger.begun(Long.parseLong(words[1]));
                     case "acked" -> {
                         ledger.acknowledged(Long.parseLong(words[1]));
-                        if (parentKills && ++acks == killAfter) child.toHandle().destroyForcibly(); // what it said stays readable
+                        if (parentKills && ++acks == killAfter) child.toHandle().destroyForcibly(); // Unlike Process.destroyForcibly, this keeps the output readable.
                     }
                     case "at" -> killsByPhase.merge(Phase.valueOf(words[1]), 1, Integer::sum);
                     case "missed" -> {
@@ -117,12 +116,12 @@ class CrashIT {
             child.destroyForcibly();
         }
         int exit = child.waitFor();
-        assertThat(exit).as("%s: the child died by itself. It said:\n%s", where, said).isEqualTo(128 + 9);
-        if (phase != Phase.RECOVERY || same) assertThat(same).as("%s: compared. It said:\n%s", where, said).isTrue();
+        assertThat(exit).as("%s: the child exited without being killed. Output:\n%s", where, said).isEqualTo(128 + 9);
+        if (phase != Phase.RECOVERY || same) assertThat(same).as("%s: the child compared its state with the model. Output:\n%s", where, said).isTrue();
         if (parentKills) byParent++;
     }
 
-    /** Every phase comes once before one comes again; those that were missed come soon. */
+    /** Returns each phase once before repeating any. A phase whose kill point was missed is queued again. */
     private Phase nextPhase() {
         if (toCome.isEmpty()) {
             toCome.addAll(List.of(Phase.values()));

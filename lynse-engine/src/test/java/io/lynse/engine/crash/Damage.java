@@ -11,13 +11,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** One changed byte, or a missing end, in a file of a data directory. Every kind of file comes as often as every other. */
+/** Corrupts one file of a data directory by changing a byte or truncating it. All kinds of files are chosen equally often. */
 final class Damage {
 
     private final Path original;
     private final Map<String, List<Path>> byKind = new TreeMap<>();
 
-    /** @param original is not changed; the paths of its files are relative to it */
+    /** @param original the intact data directory, which is never modified */
     Damage(Path original) throws IOException {
         this.original = original;
         try (Stream<Path> files = Files.walk(original)) {
@@ -28,7 +28,7 @@ final class Damage {
         }
     }
 
-    /** What was done to which file. */
+    /** Describes one injected corruption. */
     record Done(String kind, Path file, String what) {
         @Override
         public String toString() {
@@ -40,7 +40,11 @@ final class Damage {
         return List.copyOf(byKind.keySet());
     }
 
-    /** Copies the directory and damages the copy. @param number which kind of file it is: every kind comes in turn */
+    /**
+     * Copies the directory and corrupts one file in the copy.
+     *
+     * @param number selects the kind of file, in rotation
+     */
     Done apply(Path copy, long number, Random random) throws IOException {
         List<String> kinds = kinds();
         String kind = kinds.get((int) (number % kinds.size()));
@@ -51,23 +55,23 @@ final class Damage {
         byte[] content = Files.readAllBytes(original.resolve(file));
         if (content.length == 0) {
             Files.write(damaged, new byte[] {1});
-            return new Done(kind, file, "has a byte, and was empty");
+            return new Done(kind, file, "wrote one byte to an empty file");
         }
         if (random.nextInt(5) == 0) {
             int bytes = random.nextInt(content.length);
             Files.write(damaged, Arrays.copyOf(content, bytes));
-            return new Done(kind, file, "cut from " + content.length + " to " + bytes + " bytes");
+            return new Done(kind, file, "truncated from " + content.length + " to " + bytes + " bytes");
         }
         int end = end(kind, content);
-        // Half of it at the end, where the last acknowledged record of the log is, and elsewhere the checksum.
+        // Half of the changes go near the end of the file, which holds the last acknowledged log record or the checksum.
         int at = random.nextBoolean() ? random.nextInt(end) : end - 1 - random.nextInt(Math.min(end, 200));
         int mask = 1 + random.nextInt(255);
         content[at] ^= (byte) mask;
         Files.write(damaged, content);
-        return new Done(kind, file, "byte " + at + " of " + content.length + " changed by " + mask);
+        return new Done(kind, file, "byte " + at + " of " + content.length + " XORed with " + mask);
     }
 
-    /** Most of a segment of the log is zeros that nobody reads: the damage goes where something was written. */
+    /** Returns the length of the written data. Most of a log segment is zero padding that is never read. */
     private static int end(String kind, byte[] content) {
         if (!kind.equals("wal")) return content.length;
         int end = content.length;
@@ -75,7 +79,7 @@ final class Damage {
         return end;
     }
 
-    /** The large files are never changed by anybody, so a second name does for them. */
+    /** Copies the directory except for one file. Lucene files are immutable, so hard links are sufficient for them. */
     private void copy(Path copy, Path except) throws IOException {
         for (List<Path> files : byKind.values()) {
             for (Path file : files) {

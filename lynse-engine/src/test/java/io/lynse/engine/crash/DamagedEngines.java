@@ -31,32 +31,29 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/**
- * The child of {@link CorruptionIT}: makes a directory with something of everything, and opens damaged copies of it, one after the other,
- * in a small heap. Prints a line for each kind of file, or ends with the stack of what was wrong.
- */
+/** The child process of {@link CorruptionIT}. Creates a data directory with every kind of file, then opens corrupted copies of it one at a time in a small heap. Prints one line per kind of file, or exits with the stack trace of the first failure. */
 final class DamagedEngines {
 
     private static final long SEED = 7;
-    private static final Duration LONGEST = Duration.ofMinutes(1); // for one directory, or one step of making it; seconds would do
+    private static final Duration LONGEST = Duration.ofMinutes(1); // The limit for one copy or one setup step. Each normally takes seconds.
     private static final LogSettings LOG = new LogSettings(256 << 10, 64 << 10, 1 << 20, Duration.ofMillis(20));
-    private static final int GRAPH_ROWS = 2_500; // fewer are scanned without a graph
+    private static final int GRAPH_ROWS = 2_500; // Smaller segments get no graph.
 
     private enum Fate { WHOLE, COLLECTION_UNAVAILABLE, QUARANTINED, REFUSED }
 
     private final Path root;
     private final NaiveEngine model = new NaiveEngine();
     private final Map<String, Map<Fate, Integer>> fates = new TreeMap<>();
-    private final AtomicReference<String> current = new AtomicReference<>("making the directory");
+    private final AtomicReference<String> current = new AtomicReference<>("creating the data directory");
     private volatile long since = System.nanoTime();
 
     private DamagedEngines(Path root) {
         this.root = root;
     }
 
-    /** Arguments: an empty directory, the number of damages, the first one's number. */
+    /** Takes three arguments: an empty directory, the number of corruptions, and the number of the first one. */
     public static void main(String[] args) {
-        ((Logger) LoggerFactory.getLogger("io.lynse")).setLevel(Level.OFF); // what is said of each damage is looked at here
+        ((Logger) LoggerFactory.getLogger("io.lynse")).setLevel(Level.OFF); // The test checks the reported errors directly.
         ChildJvm.endsWithin(Duration.ofMinutes(30), () -> new DamagedEngines(Path.of(args[0]))
                 .run(Integer.parseInt(args[1]), Integer.parseInt(args[2])));
     }
@@ -77,7 +74,7 @@ final class DamagedEngines {
     private void damaged(Damage damage, int number) throws IOException {
         Path copy = root.resolve("copy-" + number);
         Damage.Done done = damage.apply(copy, number, new Random(SEED * 1_000_003 + number));
-        current.set("damage " + number + ", " + done);
+        current.set("corruption " + number + ", " + done);
         since = System.nanoTime();
         try {
             fates.computeIfAbsent(done.kind(), _ -> new TreeMap<>()).merge(open(copy, done), 1, Integer::sum);
@@ -99,7 +96,7 @@ final class DamagedEngines {
             String quarantine = engine.quarantine();
             if (quarantine == null) return compare(engine, copy, done);
             assertThat(quarantine).contains(copy.resolve(done.file()).toString(), "restore");
-            assertThat(done.file().getName(0)).asString().as("only what all depends on quarantines all").isIn("log", "catalog");
+            assertThat(done.file().getName(0)).asString().as("only log or catalog corruption quarantines the engine").isIn("log", "catalog");
             return Fate.QUARANTINED;
         }
     }
@@ -117,7 +114,7 @@ final class DamagedEngines {
             } catch (LynseException unavailable) {
                 assertThat(unavailable.error()).isInstanceOf(LynseError.Unavailable.class);
                 assertThat(unavailable).hasMessageContaining(folder);
-                assertThat(copy.resolve(done.file()).toString()).as("damage is local").startsWith(folder + "/");
+                assertThat(copy.resolve(done.file()).toString()).as("corruption affects only its own collection").startsWith(folder + "/");
                 fate = Fate.COLLECTION_UNAVAILABLE;
             }
         }
@@ -130,7 +127,7 @@ final class DamagedEngines {
         assertThat(applied.result()).isInstanceOf(Applied.RowsWritten.class);
     }
 
-    /** Several segments, tombstones, graphs over both kinds of numbers, a log that goes on behind the last checkpoint. */
+    /** Creates a data directory with several segments, tombstones, graphs for both element types, and log entries after the last checkpoint. */
     private void make(Path node, Path original) throws IOException {
         var load = new Load(SEED);
         try (Engine engine = TestEngine.open(settings(node), LOG)) {
@@ -150,7 +147,7 @@ final class DamagedEngines {
                 Op op = load.next(2, model);
                 if (!(op instanceof Op.Drop)) submit(engine, op);
             }
-            // The mark that says so comes when the log has been idle for a while, or with the next entry: then it is no torn tail.
+            // An entry is recorded as durable with the next entry or after an idle period. From then on, corruption in it is not treated as a torn tail.
             engine.checkpoint();
             submit(engine, new Op.Describe(id, "the last but one"));
             submit(engine, new Op.Describe(id, "the last"));

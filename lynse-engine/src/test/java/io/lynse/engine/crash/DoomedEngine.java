@@ -18,15 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The child: opens the directory that its predecessor left, compares it with what was acknowledged, and goes on with the load until
- * it is killed. What it says on standard output, a line at a time and before it goes on, is the ledger:
+ * The child process of the crash tests. Opens the directory that the previous child left, compares it with the acknowledged operations, and runs the workload until it is killed. It reports each event on standard output before it continues:
  * <pre>
- * {@literal @}opened LSN    the log ends here
- * {@literal @}same          all that can be read is as it should be
- * {@literal @}begun LSN     about to be submitted
- * {@literal @}acked LSN     answered
- * {@literal @}at PHASE      about to die by its own hand
- * {@literal @}missed        enough operations done, and the point was not reached
+ * {@literal @}opened LSN    the recovered log ends at this LSN
+ * {@literal @}same          the recovered state matches the model
+ * {@literal @}begun LSN     the operation is about to be submitted
+ * {@literal @}acked LSN     the operation was acknowledged
+ * {@literal @}at PHASE      the process is about to kill itself
+ * {@literal @}missed        the workload ended before the kill point
  * </pre>
  */
 final class DoomedEngine {
@@ -34,14 +33,14 @@ final class DoomedEngine {
     private static final int OPERATIONS_MAX = 400;
 
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
-    private final Set<Long> large = ConcurrentHashMap.newKeySet(); // large entries under way
-    private final Set<Long> purges = ConcurrentHashMap.newKeySet(); // compactions under way
-    private final Set<String> folders = ConcurrentHashMap.newKeySet(); // of collections that exist
+    private final Set<Long> large = ConcurrentHashMap.newKeySet(); // LSNs of large entries in flight.
+    private final Set<Long> purges = ConcurrentHashMap.newKeySet(); // LSNs of compactions in flight.
+    private final Set<String> folders = ConcurrentHashMap.newKeySet(); // Directory names of existing collections.
     private volatile boolean recovering = true;
 
     private DoomedEngine() {}
 
-    /** Arguments: data directory, seed, incarnation, {@link History} so far, phase to die in (or {@code -}), and at which of its changes. */
+    /** Takes these arguments: data directory, seed, incarnation, the {@link History} so far, the phase to crash in (or {@code -}), and the number of the disk operation in that phase. */
     public static void main(String[] args) {
         ChildJvm.endsWithin(Duration.ofMinutes(2), () -> new DoomedEngine().live(
                 Path.of(args[0]), new Load(Long.parseLong(args[1])), Integer.parseInt(args[2]), History.parse(args[3]),
@@ -55,7 +54,7 @@ final class DoomedEngine {
                 .withCopies(new CopySettings(1, 0, Duration.ZERO));
     }
 
-    /** Segments of 2 MiB: large entries spill over, and the log is trimmed often. */
+    /** Uses 2 MiB segments, so that large entries span segments and the log is trimmed often. */
     static LogSettings log() {
         return LogSettings.DEFAULT.withSegmentBytes(2 << 20);
     }
@@ -97,7 +96,7 @@ final class DoomedEngine {
         return new Phase.Situation(recovering, !large.isEmpty(), !purges.isEmpty(), exists);
     }
 
-    /** One write, so that a line arrives whole or not at all. */
+    /** Reports an event with a single write, so that the parent never sees a partial line. */
     private void say(String what) {
         try {
             out.write(("@" + what + "\n").getBytes(StandardCharsets.US_ASCII));

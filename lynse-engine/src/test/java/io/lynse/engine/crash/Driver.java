@@ -19,24 +19,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Puts the load on an engine: one thread submits, so that operations get their LSNs in order, with several under way at once, while
- * another takes checkpoints and a third searches. Every answer is held against the model.
- */
+/** Runs a workload against an engine and checks every result against the model. One thread submits operations, so that they get their LSNs in order, and keeps several in flight. A second thread takes checkpoints and a third runs searches. */
 final class Driver {
 
-    /** Told on the thread that submits, and on the one that applies. */
+    /** Observes operations. Called on the submitting thread and on the apply thread. */
     interface Listener {
 
-        /** Before it is submitted. */
+        /** Called before the operation is submitted. */
         void begun(long lsn, Op op);
 
-        /** When its answer has come. */
+        /** Called when the result of the operation arrives. */
         void acknowledged(long lsn, Op op);
     }
 
     private static final int CHECKPOINT_EVERY = 15;
-    private static final Duration SEARCH_PAUSE = Duration.ofNanos(500_000); // more searches would take the processor from whoever writes
+    private static final Duration SEARCH_PAUSE = Duration.ofNanos(500_000); // More frequent searches would starve the writer of CPU.
 
     private final Engine engine;
     private final Load load;
@@ -47,7 +44,7 @@ final class Driver {
     private final AtomicReference<@Nullable Throwable> wrong = new AtomicReference<>();
     private final AtomicBoolean stopped = new AtomicBoolean();
 
-    /** @param model as the engine is now; goes on with every operation that is submitted */
+    /** @param model a model of the engine's current state. Every submitted operation is applied to it. */
     Driver(Engine engine, Load load, int incarnation, NaiveEngine model, Listener listener) {
         this.engine = engine;
         this.load = load;
@@ -58,8 +55,9 @@ final class Driver {
     }
 
     /**
-     * Returns when so many operations are answered, or when the engine takes no more.
-     * @throws AssertionError if an answer was wrong
+     * Runs until the given number of operations have completed or the engine stops accepting writes.
+     *
+     * @throws AssertionError if a result differs from the model
      */
     void run(int operations) {
         int window = 1 + random.nextInt(8);
@@ -75,7 +73,7 @@ final class Driver {
             stopped.set(true);
         }
         Throwable found = wrong.get();
-        if (found != null) throw new AssertionError("a wrong answer: " + found.getMessage(), found);
+        if (found != null) throw new AssertionError("unexpected result: " + found.getMessage(), found);
     }
 
     private void submit(Semaphore free) {
@@ -89,7 +87,7 @@ final class Driver {
                     check(applied, lsn, expected);
                     if (!stopped.get()) listener.acknowledged(lsn, op);
                 } else if (failure instanceof LynseException) {
-                    stopped.set(true); // nothing behind it may count: its LSN is not the one the model thinks
+                    stopped.set(true); // Later operations must not count, because their LSNs no longer match the model.
                 } else {
                     stop(failure);
                 }
@@ -129,7 +127,7 @@ final class Driver {
         }
     }
 
-    /** A collection may be dropped under a search, and a disk may be gone. */
+    /** Runs a task and ignores expected failures, such as a dropped collection or a failed disk. */
     private static void quietly(Runnable task) {
         try {
             task.run();

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Which incarnation of an engine got through which operations.
+ * Records which operations each incarnation (run) of an engine completed.
  *
- * @param spans of the incarnations that left anything, in order
+ * @param spans one span for each incarnation with surviving operations, in order
  */
 record History(List<Span> spans) {
 
-    /** @param last LSN of its last operation that survived */
+    /** @param last the LSN of the incarnation's last surviving operation */
     record Span(int incarnation, long last) {}
 
     static final History NONE = new History(List.of());
@@ -24,7 +24,7 @@ record History(List<Span> spans) {
         return spans.isEmpty() ? 0 : spans.getLast().last;
     }
 
-    /** With what the next incarnation got done. */
+    /** Returns this history extended by the operations of the next incarnation. */
     History then(int incarnation, long last) {
         if (last == last()) return this;
         var longer = new ArrayList<>(spans);
@@ -32,7 +32,7 @@ record History(List<Span> spans) {
         return new History(longer);
     }
 
-    /** Without what a crash took, which is from the end. */
+    /** Returns this history without the operations after the given LSN, which a crash lost. */
     History upTo(long lsn) {
         var left = new ArrayList<Span>();
         for (Span span : spans) {
@@ -41,7 +41,7 @@ record History(List<Span> spans) {
         return new History(left);
     }
 
-    /** Goes through all operations again. */
+    /** Builds the model by replaying all operations. */
     NaiveEngine model(Load load) {
         var model = new NaiveEngine();
         for (Span span : spans) {

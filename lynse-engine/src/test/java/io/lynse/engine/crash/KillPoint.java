@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Kills this process at the n-th change of a phase: before it, after it, or with half of its bytes written. */
+/** Kills this process at the n-th disk operation of a phase: before the operation, after it, or halfway through its write. */
 final class KillPoint implements DiskWatcher {
 
     private final Path root;
@@ -22,11 +22,11 @@ final class KillPoint implements DiskWatcher {
     private final ThreadLocal<Boolean> dieAfter = ThreadLocal.withInitial(() -> false);
 
     /**
-     * @param root      the real data directory
-     * @param wanted    null: never
-     * @param nth       from 1
-     * @param situation of the engine, given the changed file as seen from the root
-     * @param lastWords run right before the kill
+     * @param root the real data directory
+     * @param wanted the phase to crash in, or null to never crash
+     * @param nth the number of the operation, starting at 1
+     * @param situation returns the engine's context for a changed path, relative to the root
+     * @param lastWords runs immediately before the kill
      */
     KillPoint(Path root, @Nullable Phase wanted, int nth, Function<Path, Phase.Situation> situation, Runnable lastWords) {
         this.root = root;
@@ -36,7 +36,7 @@ final class KillPoint implements DiskWatcher {
         this.lastWords = lastWords;
     }
 
-    /** A point that no change of the disk tells. */
+    /** Counts an event that has no corresponding disk operation. */
     void reached(Phase phase) {
         if (phase == wanted && left.decrementAndGet() == 0) die();
     }
@@ -47,7 +47,7 @@ final class KillPoint implements DiskWatcher {
         if (wanted == null || Phase.of(change, relative, situation.apply(relative)) != wanted) return true;
         int now = left.decrementAndGet();
         if (now > 0) return true;
-        // Which of the three it is follows from what comes to hand: sizes and positions differ from run to run.
+        // Sizes and hash codes vary between runs, so they serve as a random choice among the three cases.
         if (change instanceof Change.Write(Path path, long position, ByteBuffer from) && from.remaining() % 3 == 0) writeHalf(path, position, from);
         if (change.hashCode() % 2 == 0) die();
         dieAfter.set(true);

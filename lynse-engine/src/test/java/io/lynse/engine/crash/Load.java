@@ -15,15 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mixed load of a life. The next operation follows from the seed, the incarnation (how often the engine was opened) and what
- * was done before, and from nothing else: so whoever knows which operations an incarnation got through knows every row, and an
- * operation that a crash lost does not come again, because the next incarnation does something else in its place.
+ * A deterministic mixed workload. The next operation depends only on the seed, the incarnation (how often the engine has been opened) and the earlier operations. The operations that each incarnation completed therefore determine every row. An operation lost in a crash is not repeated, because the next incarnation generates a different one for that LSN.
  *
- * @param seed of the whole life
+ * @param seed the seed of the whole scenario
  */
 record Load(long seed) {
 
-    /** A vector of this dimension is 32 KiB: few rows make an entry of several frames. */
+    /** A vector of this dimension takes 32 KiB, so a few dozen rows make a multi-frame log entry. */
     static final int WIDE = 8_192;
 
     private static final int COLLECTIONS_MAX = 7;
@@ -40,9 +38,9 @@ record Load(long seed) {
         return switch (random.nextInt(32)) {
             case 0, 3 -> count > 3 ? new Op.Drop(held.id) : new Op.Describe(held.id, "said at " + lsn);
             case 1, 2 -> new Op.Purge(held.id);
-            case 19 -> write(held, WriteKind.UPSERT, ids(held, random), held.dimension + 1, lsn, random); // refused, unless it is the first
+            case 19 -> write(held, WriteKind.UPSERT, ids(held, random), held.dimension + 1, lsn, random); // Rejected, unless it is the first write.
             case 4, 5, 6, 7 -> write(held, WriteKind.ADD, null, dimension(held, random), lsn, random);
-            case 8, 9, 10, 11 -> write(held, WriteKind.ADD, ids(held, random), dimension(held, random), lsn, random); // refused now and then
+            case 8, 9, 10, 11 -> write(held, WriteKind.ADD, ids(held, random), dimension(held, random), lsn, random); // Sometimes rejected for an existing id.
             case 12, 13, 14, 15, 16 -> new Op.Mark(held.id, ids(held, random), true);
             case 17, 18 -> new Op.Mark(held.id, ids(held, random), false);
             default -> write(held, WriteKind.UPSERT, ids(held, random), dimension(held, random), lsn, random);
@@ -54,7 +52,7 @@ record Load(long seed) {
         return create(lsn, dimension, random.nextInt(4) == 0 ? ElementType.FLOAT16 : ElementType.FLOAT32);
     }
 
-    /** Ids of collections only grow, and so do LSNs. */
+    /** Uses the LSN as the collection id, because both must increase. */
     private static Op create(long lsn, int dimension, ElementType elements) {
         return new Op.Create(new CollectionId(lsn), dimension, elements);
     }
@@ -81,7 +79,7 @@ record Load(long seed) {
             vectors[row] = vector(dimension, random);
             if (anyFields) fields.add(random.nextInt(4) == 0 ? null : fields(random));
         }
-        // Clocks grow with the LSN, so that the order of rows is the order of operations.
+        // Clock values increase with the LSN, so that row order equals operation order.
         return new Op.Write(held.id, kind, ids, vectors, fields, lsn << 16 | random.nextInt(1 << 8));
     }
 
@@ -89,7 +87,7 @@ record Load(long seed) {
         return held.dimension > 0 ? held.dimension : 1 + random.nextInt(24);
     }
 
-    /** Multiples of 1/8 within 2: exact in float16, and sums of products of them exact in double, in any order. */
+    /** Returns a vector of multiples of 1/8 between -2 and 2. They are exact in float16, and their dot products are exact in double in any summation order. */
     static float[] vector(int dimension, Random random) {
         var vector = new float[dimension];
         for (int i = 0; i < dimension; i++) vector[i] = (random.nextInt(33) - 16) / 8f;
@@ -102,7 +100,7 @@ record Load(long seed) {
         while (ids.size() < count) {
             ids.add(switch (random.nextInt(6)) {
                 case 0 -> RowId.of("row-" + random.nextInt(60));
-                case 1 -> RowId.of(held.rows.maxId() + 1 + random.nextInt(20)); // mostly new
+                case 1 -> RowId.of(held.rows.maxId() + 1 + random.nextInt(20)); // Usually a new id.
                 case 2 -> RowId.of(1_000_000_000L + random.nextInt(40));
                 default -> RowId.of((long) random.nextInt(250));
             });
@@ -115,7 +113,7 @@ record Load(long seed) {
             case 0 -> Fields.EMPTY;
             case 1 -> Fields.of(Map.of("n", random.nextLong()));
             case 2 -> {
-                var two = new LinkedHashMap<String, Object>(); // the order is part of the bytes, and Map.of has another in each process
+                var two = new LinkedHashMap<String, Object>(); // Key order affects the encoding, and the order of Map.of differs between JVMs.
                 two.put("text", "é" + random.nextInt());
                 two.put("list", List.of(1L, true, "x"));
                 yield Fields.of(two);

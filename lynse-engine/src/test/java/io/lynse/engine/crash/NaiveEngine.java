@@ -15,17 +15,17 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** What a node should hold after a number of operations. Each operation is one LSN. */
+/** A reference model of a node's state after a sequence of operations. Each operation takes one LSN. */
 final class NaiveEngine {
 
-    /** A collection that exists. */
+    /** The model of one collection. */
     static final class Held {
         final CollectionId id;
         final String name;
         final ElementType elements;
         final NaiveCollection rows = new NaiveCollection();
         int dimension;
-        boolean hasGraph; // for L2
+        boolean hasGraph; // Whether the collection has an L2 graph index.
         @Nullable String description;
 
         private Held(Op.Create create) {
@@ -49,7 +49,7 @@ final class NaiveEngine {
         return largestStamp;
     }
 
-    /** @return what the engine should answer; of a refusal, null */
+    /** Applies an operation and returns the expected result, or null if the engine should reject it. */
     Applied.@Nullable Result apply(Op op) {
         lsn++;
         return switch (op) {

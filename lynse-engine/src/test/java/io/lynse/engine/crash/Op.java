@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One operation of a life: one log entry. */
+/** One workload operation, which becomes one log entry. */
 sealed interface Op {
 
     String DATABASE = "db";
@@ -44,7 +44,7 @@ sealed interface Op {
         }
     }
 
-    /** @param dimension 0: the first insert fixes it */
+    /** @param dimension the dimension, or 0 to let the first insert set it */
     record Create(CollectionId id, int dimension, ElementType elements) implements Op {
 
         String name() {
@@ -93,15 +93,15 @@ sealed interface Op {
     }
 
     /**
-     * @param ids    null: the collection gives them
-     * @param fields one per row; empty: none has any
+     * @param ids the row ids, or null to generate them
+     * @param fields one element per row, or empty if no row has fields
      */
     record Write(CollectionId id, WriteKind kind, @Nullable List<RowId> ids, float[][] vectors, List<@Nullable Fields> fields, long clock)
             implements Op {
 
         private static final int FRAME = 1 << 20;
 
-        /** Whether it takes several frames of the log. */
+        /** Returns whether the entry spans several log frames. */
         boolean isLarge() {
             return (long) vectors.length * vectors[0].length * Float.BYTES > FRAME;
         }
@@ -143,7 +143,7 @@ sealed interface Op {
         }
     }
 
-    /** A graph for L2. */
+    /** Builds an HNSW index for L2. */
     record Index(CollectionId id) implements Op {
         @Override
         public EntryType type() {

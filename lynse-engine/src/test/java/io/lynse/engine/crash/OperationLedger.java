@@ -2,29 +2,29 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the processes that had a directory said: which operations were begun, which acknowledged, and where the log ended. */
+/** Collects the reports of all incarnations for one directory: which operations were submitted, which were acknowledged, and where the recovered log ended. */
 final class OperationLedger {
 
-    private History history = History.NONE; // the last span reaches to the last operation begun
+    private History history = History.NONE; // Excludes the current incarnation, which history() adds.
     private int incarnation;
     private long begun;
     private long acknowledged;
     private long inDoubt;
     private long inDoubtKept;
 
-    /** The operations up to the last one begun: what is there is a beginning of it. */
+    /** Returns all submitted operations. The recovered state must be a prefix of them. */
     History history() {
         return begun > history.last() ? history.then(incarnation, begun) : history;
     }
 
     synchronized void opened(long lsn, int by) {
-        assertThat(lsn).as("LSN at which the log ends: acknowledged and begun are its bounds").isBetween(acknowledged, Math.max(begun, history.last()));
+        assertThat(lsn).as("the recovered log ends between the last acknowledged and the last submitted LSN").isBetween(acknowledged, Math.max(begun, history.last()));
         inDoubt += begun - acknowledged;
         inDoubtKept += lsn - acknowledged;
         history = history().upTo(lsn);
         incarnation = by;
         begun = lsn;
-        acknowledged = lsn; // it was found once: it may not go any more
+        acknowledged = lsn; // An entry that was recovered once must never be lost later.
     }
 
     synchronized void begun(long lsn) {

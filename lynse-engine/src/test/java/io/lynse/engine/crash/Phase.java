@@ -3,39 +3,39 @@ package io.lynse.engine.crash;
 import io.lynse.testkit.disk.Change;
 import java.nio.file.Path;
 
-/** What an engine is doing, as its changes of the disk tell. */
+/** The engine's current activity, inferred from its disk operations. */
 enum Phase {
-    /** Any change between the start of the process and the end of the first comparison, which may fold. */
+    /** Any disk operation between process start and the end of the first comparison, which may flush. */
     RECOVERY,
-    /** An entry goes into the log. */
+    /** An entry is appended to the log. */
     APPEND,
-    /** So does one of several frames. */
+    /** A multi-frame entry is appended to the log. */
     LARGE_ENTRY,
-    /** The log is forced. */
+    /** The log is fsynced. */
     SYNC,
-    /** An entry has just been applied; the next one has not. */
+    /** An entry has just been applied, and the next one has not. */
     APPLY,
-    /** Recent rows go to Lucene. */
+    /** A memtable is flushed to Lucene. */
     FOLD,
-    /** Lucene makes one segment of several. */
+    /** Lucene merges segments. */
     MERGE,
-    /** Tombstoned rows go for good. */
+    /** Tombstoned rows are permanently removed. */
     COMPACTION,
-    /** A checkpoint's files are made and forced. */
+    /** The files of a checkpoint are written and fsynced. */
     PREPARE,
     /** The catalog is written. */
     CATALOG,
-    /** The files become those that count. */
+    /** The Lucene commit is published. */
     FINISH,
-    /** Segments of the log go. */
+    /** Old log segments are deleted. */
     TRIM,
-    /** The folder of a dropped collection goes. */
+    /** The directory of a dropped collection is deleted. */
     DROP;
 
-    /** What the engine is busy with besides, as whoever drives it knows. */
+    /** What the workload driver knows about the operations in progress. */
     record Situation(boolean recovering, boolean largeUnderWay, boolean compacting, boolean collectionExists) {}
 
-    /** @param relative the changed file, seen from the data directory */
+    /** @param relative the changed path, relative to the data directory */
     static Phase of(Change change, Path relative, Situation situation) {
         if (situation.recovering) return RECOVERY;
         String top = relative.getName(0).toString();

@@ -30,11 +30,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The power goes at any change of any file of a data directory, several times in a row: log, catalog, Lucene's files, and the
- * directories themselves lose what was not forced ({@link UnforcedDisk}). What was acknowledged is there all the same, and nothing else.
+ * Simulates repeated power failures at arbitrary disk operations. The log, the catalog, the Lucene files and the directories lose everything that was not fsynced (see {@link UnforcedDisk}). Recovery must restore every acknowledged write and must not invent any data.
  *
- * <p>The same with one kind of force left out loses something: each of them is needed, and the test would tell if it went missing.
- * {@code -Dlynse.test.seeds=N} (12) chooses how many lives.
+ * <p>A second test disables one kind of fsync at a time and expects data loss. This shows that each fsync is necessary and that the first test would detect its removal. {@code -Dlynse.test.seeds=N} (default 12) sets the number of scenarios.
  */
 class PowerCutIT {
 
@@ -55,7 +53,7 @@ class PowerCutIT {
         live(seed, _ -> true);
     }
 
-    /** @param leftOut the forces that do nothing */
+    /** @param leftOut selects the fsync calls that are skipped */
     record Forgetful(String what, Predicate<Change> leftOut) {
         @Override
         public String toString() {
@@ -64,15 +62,15 @@ class PowerCutIT {
     }
 
     static final List<Forgetful> FORGETFUL = List.of(
-            new Forgetful("bytes of the log", change -> change instanceof Change.Force && in(change, "log")),
-            new Forgetful("bytes of Lucene's files", change -> change instanceof Change.Force && in(change, "collections")),
-            new Forgetful("bytes of the catalog", change -> change instanceof Change.Force && change.path().getFileName().toString().startsWith("catalog")),
-            new Forgetful("names in the log's directory", change -> change instanceof Change.ForceDirectory && in(change, "log")),
-            new Forgetful("names in the folders of collections", change -> change instanceof Change.ForceDirectory && in(change, "collections")),
-            new Forgetful("names in the data directory", change -> change instanceof Change.ForceDirectory && change.path().endsWith("node")));
+            new Forgetful("log files", change -> change instanceof Change.Force && in(change, "log")),
+            new Forgetful("Lucene files", change -> change instanceof Change.Force && in(change, "collections")),
+            new Forgetful("the catalog file", change -> change instanceof Change.Force && change.path().getFileName().toString().startsWith("catalog")),
+            new Forgetful("the log directory", change -> change instanceof Change.ForceDirectory && in(change, "log")),
+            new Forgetful("collection directories", change -> change instanceof Change.ForceDirectory && in(change, "collections")),
+            new Forgetful("the data directory", change -> change instanceof Change.ForceDirectory && change.path().endsWith("node")));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("FORGETFUL")
+    @FieldSource("SKIPPED_SYNCS")
     void everyForceIsNeeded(Forgetful forgetful) throws IOException {
         int lives = 0;
         for (long seed = 1; seed <= 40; seed++) {
@@ -80,14 +78,14 @@ class PowerCutIT {
             try {
                 live(seed, change -> !forgetful.leftOut.test(change));
             } catch (AssertionError | EngineOpenException | LynseException loss) {
-                System.out.printf("without forcing %s: life %d loses something (%s)%n", forgetful, lives, String.valueOf(loss.getMessage()).lines().findFirst().orElse(""));
+                System.out.printf("without fsync of %s: scenario %d loses data (%s)%n", forgetful, lives, String.valueOf(loss.getMessage()).lines().findFirst().orElse(""));
                 return;
             }
         }
-        throw new AssertionError("nothing was lost in " + lives + " lives without forcing " + forgetful);
+        throw new AssertionError("no data was lost in " + lives + " scenarios without fsync of " + forgetful);
     }
 
-    /** Its files are old, and hold all the same what the log let go: the catalog says so, and must go on saying so when the next row comes. */
+    /** An idle collection has an old commit that still covers the trimmed log entries. The catalog records this, and must keep that record after the collection's next write. */
     @Test
     void aCollectionThatWasIdleWhileTheLogWentOnIsThereAfterItsNextWrite() throws IOException {
         var disk = new UnforcedDisk(Files.createDirectory(temporary.resolve("limbo")), _ -> true);
@@ -101,9 +99,9 @@ class PowerCutIT {
             Lsn held = engine.engine().checkpoint();
             for (int i = 0; i < 300; i++) engine.bulkAdd(busy, new float[256]);
             engine.engine().checkpoint();
-            assertThat(engine.engine().log().firstLsn()).as("the log let go of what came after the idle one's last row").isGreaterThan(held.next());
+            assertThat(engine.engine().log().firstLsn()).as("the log was trimmed past the idle collection's last write").isGreaterThan(held.next());
             engine.bulkAdd(idle, new float[] {2});
-            disk.cutPowerAt(change -> change instanceof Change.Rename && in(change, "collections"), 1); // behind the catalog, before the collection's commit
+            disk.cutPowerAt(change -> change instanceof Change.Rename && in(change, "collections"), 1); // After the catalog write, before the collection's commit.
             assertThat(catchThrowable(engine.engine()::checkpoint)).isNotNull();
         }
         disk.powerIsBack(new Random(1));
@@ -139,10 +137,10 @@ class PowerCutIT {
             ledger.opened(engine.lastLsn().value(), CUTS + 1);
             RecoveredStateCheck.same(engine, ledger.history().model(load));
         }
-        assertThat(ledger.last()).as("operations that survived: the power may not be off all the time").isGreaterThan(10);
+        assertThat(ledger.last()).as("surviving operations: the workload must make progress between power failures").isGreaterThan(10);
     }
 
-    /** Where one step of a checkpoint ends and the next begins: few changes of many, and the ones that count. */
+    /** The boundaries between the steps of a checkpoint. Random selection rarely hits them, but they matter most. */
     private static final List<Predicate<Change>> BORDERS = List.of(
             change -> change instanceof Change.Create && change.path().endsWith("catalog.tmp"),
             change -> change instanceof Change.Rename && change.path().endsWith("catalog.tmp"),
@@ -150,7 +148,7 @@ class PowerCutIT {
             change -> change instanceof Change.ForceDirectory && in(change, "collections"),
             change -> change instanceof Change.Delete && in(change, "log") || change instanceof Change.Rename(Path _, Path to) && to.endsWith("spare"));
 
-    /** Until the power goes. */
+    /** Runs the workload until the power fails. */
     private static void live(Path directory, UnforcedDisk disk, Load load, int incarnation, OperationLedger ledger) {
         Engine engine;
         try {
@@ -177,7 +175,7 @@ class PowerCutIT {
         }
     }
 
-    /** The power may fail in the replay or in a fold that the comparison makes; what is left of the engine then is not looked at. */
+    /** Compares the engine with the model, unless the power failed during replay or during a flush that the comparison triggered. */
     private static void compareUnlessOff(Engine engine, UnforcedDisk disk, NaiveEngine model) {
         try {
             RecoveredStateCheck.same(engine, model);

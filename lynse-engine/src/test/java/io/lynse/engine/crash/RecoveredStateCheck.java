@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 
-/** Everything that can be read from an engine, held against the model: ids, vectors, fields, stamps, tombstones, counts, searches. */
+/** Compares everything readable from an engine with the reference model: ids, vectors, fields, stamps, tombstones, counts and search results. */
 final class RecoveredStateCheck {
 
     private static final int ALL = 1_000_000;
 
     private RecoveredStateCheck() {}
 
-    /** @throws AssertionError naming the first difference */
+    /** @throws AssertionError describing the first difference */
     static void same(Engine engine, NaiveEngine model) {
-        assertThat(engine.health().trouble()).as("trouble").isNull();
+        assertThat(engine.health().trouble()).as("engine failure").isNull();
         assertThat(engine.appliedLsn().value()).as("applied LSN").isEqualTo(model.lsn());
         assertThat(engine.largestStamp()).as("largest stamp").isEqualTo(model.largestStamp());
         assertThat(engine.catalog().databases()).isEqualTo(model.hasDatabase ? List.of(Op.DATABASE) : List.of());
@@ -68,7 +68,7 @@ final class RecoveredStateCheck {
         }
     }
 
-    /** By inner product, as nothing else is set; by L2 with a graph, which may pass over a row and may not invent one. */
+    /** Compares search results. Without an index, the search is exact and uses the default metric, inner product. With a graph, it uses L2 and may miss rows, but must return only live rows with correct scores. */
     private static void search(Engine engine, NaiveEngine.Held held, String where) {
         record Scored(RowId id, float score) {}
         float[] query = Load.vector(held.dimension, new Random(held.rows.rowsEver));
@@ -79,7 +79,7 @@ final class RecoveredStateCheck {
             for (int i = 0; i < hits.size(); i++) {
                 RowId id = hits.ids().get(i);
                 NaiveCollection.Row row = held.rows.rows.get(id);
-                if (row == null || row.deleted()) throw new AssertionError(where + ": search found " + id);
+                if (row == null || row.deleted()) throw new AssertionError(where + ": search returned a missing or deleted row " + id);
                 assertThat(hits.scores()[i]).as("%s: score of %s", where, id).isEqualTo(squares(query, row.vector()));
             }
             return;

@@ -34,10 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The power fails before each single change to the disk while a copy is fetched and takes the place of another: what is there afterwards is the
- * old copy, still given up, or the new one, and all of it. A failing run is named by the change before which the power went.
- */
+/** Simulates a power failure before each disk operation while a snapshot is fetched and installed. Afterwards, the node must have either all of its old data, still marked for rebuild, or all of the new data. A failure message names the operation before which the power failed. */
 class ReplacementCrashIT {
 
     private static final float[][] OLD = {{1, 0}, {2, 0}};
@@ -81,7 +78,7 @@ class ReplacementCrashIT {
         boolean old = false;
         boolean replaced = false;
         for (int at = 0; at < all.size(); at++) {
-            if (at < fetched.get() - 3 && random.nextInt(8) > 0) continue; // nothing is decided there
+            if (at < fetched.get() - 3 && random.nextInt(8) > 0) continue; // Sample these operations, because they precede the commit point.
             boolean isNew = survives(at, all.get(at));
             old |= !isNew;
             replaced |= isNew;
@@ -90,7 +87,7 @@ class ReplacementCrashIT {
         assertThat(replaced).isTrue();
     }
 
-    /** Of a whole life; how many are made until the files are verified. */
+    /** Records all disk operations of an uninterrupted rebuild. Sets {@code fetched} to their count at the time the files are verified. */
     private List<Change> changes(AtomicInteger fetched) throws IOException {
         List<Change> all = new ArrayList<>();
         DiskWatcher notes = change -> {
@@ -126,7 +123,7 @@ class ReplacementCrashIT {
         }
     }
 
-    /** @return whether the new copy is there */
+    /** Runs a rebuild with a power failure, recovers, and returns whether the new data was installed. */
     private boolean survives(int changes, Change before) throws IOException {
         Path real = home();
         var disk = new UnforcedDisk(real.resolveSibling("limbo"), _ -> true);
@@ -144,7 +141,7 @@ class ReplacementCrashIT {
             isNew = engine.storage().abandonment() == null;
             assertThat(engine.read(collection, new RowSelection.Head(10), true, false).vectors().row(0)).as(when).isEqualTo(isNew ? NEW[0] : OLD[0]);
             assertThat(engine.stats(collection, false).rows()).as(when).isEqualTo(isNew ? 3 : 2);
-            if (!isNew) replace(engine, () -> {}); // it can be done again, with what is left of the first time
+            if (!isNew) replace(engine, () -> {}); // A retry must succeed with the files left by the first attempt.
             assertThat(engine.stats(collection, false).rows()).as(when).isEqualTo(3);
             assertThat(real.resolve("incoming")).as(when).doesNotExist();
             assertThat(real.resolve("outgoing")).as(when).doesNotExist();

@@ -5,7 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/** {@code kill -9} of this process, now: no hook runs, no buffer is flushed, no thread gets one step further than it is. */
+/** Sends SIGKILL to this process. No shutdown hook runs, no buffer is flushed, and all threads stop immediately. */
 final class Sigkill {
 
     private static final int SIGKILL = 9;
@@ -19,7 +19,7 @@ final class Sigkill {
     static void now() {
         try {
             int result = (int) KILL.invokeExact(OWN_PID, SIGKILL);
-            throw new IllegalStateException("still alive: kill said " + result);
+            throw new IllegalStateException("process survived SIGKILL: kill() returned " + result);
         } catch (RuntimeException | Error failed) {
             throw failed;
         } catch (Throwable impossible) {

@@ -1,7 +1,4 @@
-/**
- * Crashes on purpose: a mixed load whose every state is known, killed or cut off at any change of the disk, reopened, and compared
- * row by row. {@link io.lynse.engine.crash.CrashIT} kills a child process, {@code PowerCutIT} also loses what was not forced.
- */
+/** Crash tests. A deterministic workload is interrupted at arbitrary disk operations, and the recovered engine is compared row by row with a model. {@link io.lynse.engine.crash.CrashIT} kills a child process. {@code PowerCutIT} also discards data that was not fsynced. */
 @NullMarked
 package io.lynse.engine.crash;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What conditions mean. The recorded exchanges hold them against the original; here stands what it answers wrongly, or not at all. */
+/** Tests filter semantics. The recorded exchanges check compatibility with LynseDB. These cases cover what LynseDB evaluates incorrectly or does not support. */
 class FilterTest {
 
     private static final Deadline LATER = Deadline.after(Duration.ofHours(1));
@@ -104,35 +104,35 @@ class FilterTest {
             arguments("n = 1; DROP TABLE x", "at character 6: "),
             arguments("n = 1\n kind = 2", "at character 8: "),
             arguments("'unterminated", "at character 1: "),
-            arguments("n IN (-'a')", "that is no number"),
+            arguments("n IN (-'a')", "a minus sign must be followed by a number"),
             arguments("n IN (kind)", "at character 7: "),
-            arguments("n = 1e999", "no field holds such a number"),
+            arguments("n = 1e999", "the number is out of range"),
             arguments("kind REGEXP '('", "at character 13: "),
-            arguments("SUM(n) = 1", "there is no function SUM, only LOWER, UPPER, LENGTH, ABS, COALESCE"),
-            arguments("TO_TEXT(n) = 1", "there is no function TO_TEXT"),
-            arguments("ABS(n, 1) = 1", "ABS does not take 2 values"),
-            arguments("CAST(n AS BLOB) = 1", "no type BLOB"),
-            arguments("kind REGEXP '((a{1000}){1000}){1000}'", "its repetitions are too many"),
-            arguments("kind REGEXP '(abcdefghij){900}' OR kind REGEXP '(abcdefghij){900}'", "its regular expressions are too large together"),
-            arguments("kind LIKE '" + "a".repeat(1_001) + "'", "a pattern has at most 1000 characters"),
-            arguments("kind REGEXP '" + "(".repeat(1_001) + "'", "a pattern has at most 1000 characters"),
+            arguments("SUM(n) = 1", "unknown function SUM; supported functions are LOWER, UPPER, LENGTH, ABS, COALESCE"),
+            arguments("TO_TEXT(n) = 1", "unknown function TO_TEXT"),
+            arguments("ABS(n, 1) = 1", "ABS does not accept 2 arguments"),
+            arguments("CAST(n AS BLOB) = 1", "unknown type BLOB"),
+            arguments("kind REGEXP '((a{1000}){1000}){1000}'", "repetition counts are too large"),
+            arguments("kind REGEXP '(abcdefghij){900}' OR kind REGEXP '(abcdefghij){900}'", "regular expressions are too large in total"),
+            arguments("kind LIKE '" + "a".repeat(1_001) + "'", "a pattern can have at most 1000 characters"),
+            arguments("kind REGEXP '" + "(".repeat(1_001) + "'", "a pattern can have at most 1000 characters"),
             arguments("n = 1 OR 'not closed" + " and long".repeat(10_000), "at character 10: "),
             arguments("(".repeat(100_000), "nested too deeply"),
             arguments("NOT ".repeat(60_000) + "n", "nested too deeply"),
-            arguments("n" + " + 1".repeat(60_000), "at most 200 numbers can be computed"),
-            arguments("n = 1" + " OR n = 1".repeat(1_000), "it looks at more than 2000 values; IN (...) takes any number"));
+            arguments("n" + " + 1".repeat(60_000), "more than 200 arithmetic operations"),
+            arguments("n = 1" + " OR n = 1".repeat(1_000), "more than 2000 fields and constants; use IN (...) for long lists"));
 
     @ParameterizedTest
-    @FieldSource("REFUSED")
+    @FieldSource("INVALID")
     void refuses(String where, String reason) {
         assertThatThrownBy(() -> Filter.of(new Condition(where))).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error())
                 .isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> {
                     assertThat(error.field()).isEqualTo("where");
-                    assertThat(error.reason()).startsWith("Invalid argument: where makes no sense at character ").contains(reason).hasSizeLessThan(300);
+                    assertThat(error.reason()).startsWith("Invalid argument: invalid where clause at character ").contains(reason).hasSizeLessThan(300);
                 }));
     }
 
-    /** Twice as much for each of them, if a value were found out for both of its bounds. */
+    /** Evaluating the value once per bound would double the time at each nesting level. */
     @Test
     void nestedRangesTakeNoLongerThanTheirLength() {
         String where = "(".repeat(45) + "(n = 1)" + " BETWEEN false AND true)".repeat(45);
@@ -146,7 +146,7 @@ class FilterTest {
                 .isInstanceOfSatisfying(LynseException.class, late -> assertThat(late.error()).isInstanceOf(LynseError.DeadlineExceeded.class));
     }
 
-    /** Here at its second look at the clock, of which the first comes before the row. */
+    /** The deadline expires at the second clock read. The first read happens before the row is evaluated. */
     @ParameterizedTest
     @ValueSource(strings = {
         "long LIKE '%aaaaaaaaaaaaaaaaaaaab'", "long REGEXP '(a{10}){10}b'", "long = long", "long > long", "LOWER(long) = 'a'", "list CONTAINS 7"})
@@ -158,7 +158,7 @@ class FilterTest {
                 .isInstanceOfSatisfying(LynseException.class, late -> assertThat(late.error()).isInstanceOf(LynseError.DeadlineExceeded.class));
     }
 
-    /** On half of the stack that the threads have which compute. */
+    /** Runs with half the stack size of a compute thread. */
     @Test
     void whatIsJustNotNestedTooDeeplyFitsOnTheStack() throws InterruptedException {
         int depth = 45;

@@ -15,13 +15,13 @@ class FoldLimitsTest {
     static final FoldLimits LIMITS = new FoldLimits(20_000, 1_000, 300, Duration.ofSeconds(5));
 
     static final List<Arguments> TABLE = List.of(
-            arguments("nothing is nothing to fold", 0, 0, 500, true, false),
-            arguments("a few rows wait", 10, 10, 299, false, false),
-            arguments("enough rows", 20_000, 10, 0, false, true),
-            arguments("fewer do beside a graph", 1_000, 10, 0, true, true),
-            arguments("but not one less", 999, 10, 0, true, false),
-            arguments("enough bytes, however few rows", 1, 1_000, 0, false, true),
-            arguments("searches have paid for it", 1, 10, 300, false, true));
+            arguments("empty memtable", 0, 0, 500, true, false),
+            arguments("below all thresholds", 10, 10, 299, false, false),
+            arguments("row threshold reached", 20_000, 10, 0, false, true),
+            arguments("lower row threshold with a graph", 1_000, 10, 0, true, true),
+            arguments("just below the graph row threshold", 999, 10, 0, true, false),
+            arguments("byte threshold reached with one row", 1, 1_000, 0, false, true),
+            arguments("scan threshold reached", 1, 10, 300, false, true));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

@@ -17,7 +17,7 @@ class RecentBudgetTest {
         }
     });
 
-    /** Folds at once, on the thread that asks, when it is asked. */
+    /** A memtable that flushes synchronously when a flush is requested. */
     private final class Table implements RecentBudget.Holder {
         private final String name;
         private final List<String> folded;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Section 7.4 of the wire contract, by hand, and what the original answered where it was asked. */
+/** Checks the metrics against values derived from their definitions and against scores recorded from LynseDB. */
 class DistancesTest {
 
     private static final float[] ZERO = {0, 0, 0, 0};
@@ -73,7 +73,7 @@ class DistancesTest {
         }
     }
 
-    /** The recorded answers list rows that tie by ascending id: they must tie after rounding, although their sums differ. */
+    /** The recorded responses list tied rows by ascending id. These rows must still tie after rounding to float32, although their float64 sums differ. */
     @ParameterizedTest
     @FieldSource("TIES")
     void tiesOfTheRecordedExchangesStayTies(Metric metric, float[] query, List<float[]> rows) {

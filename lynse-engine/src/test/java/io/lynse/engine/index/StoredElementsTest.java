@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class StoredElementsTest {
 
     private static final int HALVES = 1 << 16;
-    private static final int OFFSET = 3; // aligned to nothing
+    private static final int OFFSET = 3; // Deliberately unaligned.
 
     @Test
     void everyHalfIsReadAsWhatItStandsForAndWrittenAsItself() {
@@ -36,7 +36,7 @@ class StoredElementsTest {
             double middle = (here + next) / 2; // exact in float32
             float even = (float) (bits % 2 == 0 ? here : next);
             float[] written = rounded((float) middle, Math.nextDown((float) middle), Math.nextUp((float) middle), (float) -middle);
-            assertThat(written).as("between %04x and the next", bits).containsExactly(even, (float) here, (float) next, -even);
+            assertThat(written).as("between %04x and the next value", bits).containsExactly(even, (float) here, (float) next, -even);
         }
         assertThat(rounded(65_519.99f)).containsExactly(65_504);
         assertThat(Float.floatToRawIntBits(rounded(-1e-9f)[0])).isEqualTo(Float.floatToRawIntBits(-0f));
@@ -62,7 +62,7 @@ class StoredElementsTest {
         return read;
     }
 
-    /** One after the other, little-endian. */
+    /** Returns all float16 bit patterns in ascending order, little-endian. */
     private static byte[] everyHalf() {
         var bytes = new byte[OFFSET + Short.BYTES * HALVES];
         for (int bits = 0; bits < HALVES; bits++) {
@@ -76,7 +76,7 @@ class StoredElementsTest {
         return (bits & 0x7C00) != 0x7C00;
     }
 
-    /** IEEE 754 binary16: sign, five bits of exponent, ten of the number behind the point. */
+    /** Decodes IEEE 754 binary16: one sign bit, five exponent bits and ten fraction bits. */
     private static float value(int bits) {
         int exponent = bits >> 10 & 31;
         int digits = bits & 1023;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class StampOrderTest {
 
-    // By clock, then place, then id.
+    // Ordered by clock, then position in the batch, then id.
     private static final List<StoredRow> ORDERED = List.of(
             row(1, 0, RowId.of(7)), row(1, 3, RowId.of(2)), row(2, 0, RowId.of(1)), row(2, 0, RowId.of("x")), row(5, 1, RowId.of(0)));
 

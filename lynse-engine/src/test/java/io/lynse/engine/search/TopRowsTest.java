@@ -36,7 +36,7 @@ class TopRowsTest {
     @Test
     void aThresholdKeepsWhatIsAtLeastAsGood() {
         var rows = List.of(row(0.1f, RowId.of(1)), row(0.2f, RowId.of(2)), row(0.3f, RowId.of(3)), row(Float.NaN, RowId.of(4)));
-        // 0.2 is not 0.2f: a client that gives back a score it was told must find that row.
+        // 0.2 differs from 0.2f, but a client that passes back a returned score must find that row.
         assertThat(ids(best(Metric.L2, 9, OptionalDouble.of(0.2), rows))).containsExactly(RowId.of(1), RowId.of(2));
         assertThat(ids(best(Metric.IP, 9, OptionalDouble.of(0.2), rows))).containsExactly(RowId.of(3), RowId.of(2));
     }

@@ -41,7 +41,7 @@ class StartWarmUpIT {
         }
     }
 
-    /** As after kill -9 in the middle of it: it must not add up. */
+    /** Simulates {@code kill -9} during the warm-up. Leftover files must not accumulate. */
     @Test
     void whatAKilledProcessLeftIsClearedAway() {
         Path left = folder.resolve("data").resolve("warm-up");
@@ -71,7 +71,7 @@ class StartWarmUpIT {
         assertThat(kernels).hasValue(0);
     }
 
-    /** Its own work counts, too, once that is real. */
+    /** Once there is real work, the load of this process counts too. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void realWorkLeavesOnlyTheKernelsForAQuietMoment() throws Exception {

@@ -17,8 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The file behind {@code --config}: JSON if its name ends in {@code .json}, else INI. Keys are the flag names with
- * underscores, at top level or in a {@code server} section; the section wins. Other INI sections are ignored.
+ * The file named by {@code --config}. It is JSON if its name ends in {@code .json}, and INI otherwise. Keys are the flag names with underscores, at the top level or in a {@code server} section, which takes precedence. Other INI sections are ignored.
  *
  * @param warnings describe the parts of the file that have no effect
  */
@@ -27,7 +26,11 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
     static final ConfigFile NONE = new ConfigFile(null, Map.of(), List.of());
     private static final String SECTION = "server";
 
-    /** @throws SettingsException naming the file and what is wrong with it */
+    /**
+     * Reads a config file.
+     *
+     * @throws SettingsException if the file is unreadable or malformed
+     */
     static ConfigFile read(Path path) {
         String text;
         try {

@@ -6,10 +6,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.MapPropertySource;
 
-/**
- * Puts settings above every other source as soon as there is an environment: above what Boot itself would take from variables such
- * as SERVER_PORT, and before logging starts.
- */
+/** Adds settings with the highest precedence as soon as the Spring environment exists, before logging starts. They override values that Spring Boot would take from variables such as SERVER_PORT. */
 record EarlySettings(Map<String, Object> settings) implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
     @Override

@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Environment variables that stand in for a picocli option that is not on the command line; the first one that is set counts. */
+/** The environment variables that supply a picocli option that is not on the command line. The first one that is set wins. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)
 public @interface Env {

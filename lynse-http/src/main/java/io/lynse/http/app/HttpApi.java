@@ -36,32 +36,32 @@ import org.springframework.core.Ordered;
 @Import({Routes.class, ServiceController.class})
 public class HttpApi {
 
-    /** The order of a service's own filters that come behind those of the API. */
+    /** The order from which a service's own filters run, after those of the API. */
     public static final int FILTERS_END = Ordered.HIGHEST_PRECEDENCE + 100;
 
-    private static final int CONNECTIONS_MAX = 8192; // Tomcat's own
+    private static final int CONNECTIONS_MAX = 8192; // Tomcat's default
 
     /** Spring settings that the API relies on; no flag changes them. */
     private static final Map<String, Object> FIXED_PROPERTIES = Map.ofEntries(
             Map.entry("spring.threads.virtual.enabled", "true"),
             Map.entry("server.shutdown", "graceful"),
             Map.entry("server.tomcat.max-keep-alive-requests", "-1"),
-            // Connections that the kernel keeps until they are accepted, up to its own limit. Beyond Tomcat's 100 a crowd of clients saw resets.
+            // The accept backlog, subject to the kernel's limit. Tomcat's default of 100 caused connection resets under bursts of clients.
             Map.entry("server.tomcat.accept-count", "4096"),
             // Tomcat allocates this much for every request in progress. Long query strings do not count toward it.
             Map.entry("server.max-http-request-header-size", Math.clamp(Runtime.getRuntime().maxMemory() / 4 / CONNECTIONS_MAX, 16 << 10, 64 << 10)),
-            // A refused body is read to its end up to this size, so that the client gets to see why it was refused.
+            // A rejected body is drained up to this size, so that the client can read the error response.
             Map.entry("server.tomcat.max-swallow-size", "64MB"),
-            // The contract answers 404 with an empty body, never an error page.
+            // The API contract requires an empty body for 404, never an error page.
             Map.entry("spring.web.resources.add-mappings", "false"),
             Map.entry("logging.level.org.springframework.web.servlet.PageNotFound", "error"),
-            // One JSON line per event, with its keys and values (wire contract 3).
+            // One JSON line per event, with its keys and values.
             Map.entry("logging.structured.format.console", "logstash"),
-            // Every vote and every role, a page at each start: what an operator must know of the metadata's owners we say ourselves.
+            // Ratis logs every vote and role change, and a page of text at startup. Lynse logs the metadata events that operators need.
             Map.entry("logging.level.org.apache.ratis", "warn"),
-            // Each attempt to find a node whose name is gone, as a pod's is while it restarts: that a node is away we say ourselves, too, once.
+            // gRPC logs each failed name lookup, such as while a pod restarts. Lynse logs an unreachable node once.
             Map.entry("logging.level.io.grpc.internal.ManagedChannelImpl", "error"),
-            // A start that fails is told by the service, in one line that says what to do: no stack trace, no second text.
+            // The service reports a startup failure in one actionable line, without a stack trace or a duplicate message.
             Map.entry("logging.level.org.springframework.boot.SpringApplication", "off"),
             Map.entry("logging.level.org.springframework.boot.diagnostics.LoggingFailureAnalysisReporter", "off"),
             Map.entry("logging.level.org.springframework.boot.autoconfigure.logging.ConditionEvaluationReportLogger", "off"),
@@ -69,10 +69,10 @@ public class HttpApi {
             Map.entry("logging.level.org.springframework.boot.web.server.servlet.context", "error"),
             Map.entry("spring.autoconfigure.exclude", "org.springframework.boot.webmvc.autoconfigure.error.ErrorMvcAutoConfiguration,"
                     + "org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration"),
-            // Codecs here read bytes and know their encoding; no route takes a form.
+            // The codecs read bytes and handle their own encoding. No route accepts a form.
             Map.entry("spring.servlet.encoding.enabled", "false"),
             Map.entry("spring.mvc.formcontent.filter.enabled", "false"),
-            // About 12 us per request, hot routes included; requests have own timers.
+            // Observations cost about 12 us per request, including on fast-path routes. Requests have their own timers.
             Map.entry("management.observations.enable.http.server.requests", "false"),
             Map.entry("management.endpoints.web.base-path", "/"),
             Map.entry("management.endpoints.web.discovery.enabled", "false"),
@@ -80,7 +80,7 @@ public class HttpApi {
             Map.entry("management.endpoints.web.path-mapping.prometheus", "metrics"),
             Map.entry("management.endpoints.web.path-mapping.metrics", "meters"));
 
-    /** A Boot application with the settings that the API relies on and these above them. */
+    /** Returns a Spring Boot application with the settings that the API relies on, overridden by the given settings. */
     public static SpringApplication application(Class<?> main, Map<String, Object> settings) {
         var all = new LinkedHashMap<>(FIXED_PROPERTIES);
         all.putAll(settings);
@@ -123,7 +123,7 @@ public class HttpApi {
         return registration;
     }
 
-    /** Of everything that requests hold in this process, whatever way they came in. */
+    /** The budgets for all requests in this process, over both HTTP and gRPC. */
     @Bean
     RequestBudgets requestBudgets(HttpApiSettings settings) {
         return new RequestBudgets(settings.requestHeapBytes(), settings.requestMemoryBytes());

@@ -10,18 +10,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Limits of the HTTP API. A count of 0 switches that limit off.
+ * The limits of the HTTP API. A count of 0 disables that limit.
  *
- * @param apiKey                   key that clients must send; null: none
- * @param acceptedApiKeys          others that they may send instead, while keys are changed
- * @param requestMemory            bytes outside the heap that requests may hold at one time (large bodies and what is made of them), above
- *                                 which new ones get 429; null: a quarter of the machine's or container's memory
- * @param requestHeap              bytes of the heap that requests may hold at one time (small bodies, parsed JSON, answers), above which new
- *                                 ones get 429; null: a quarter of the largest heap
- * @param slowQuery                searches that take longer are logged; zero: none
- * @param maxBatchVectors          vectors or ids of one request
- * @param maxCollectionVectors     checked by the service that counts them
- * @param maxCollectionVectorBytes checked by the service that counts them
+ * @param apiKey the key that clients must send, or null for none
+ * @param acceptedApiKeys additional keys that are accepted during key rotation
+ * @param requestMemory the off-heap bytes that requests may hold at once (large bodies and their decoded data), above which new requests get a 429; null for a quarter of the machine's or container's memory
+ * @param requestHeap the heap bytes that requests may hold at once (small bodies, parsed JSON, responses), above which new requests get a 429; null for a quarter of the maximum heap
+ * @param slowQuery searches that take longer are logged; zero disables this
+ * @param maxBatchVectors the maximum number of vectors or ids in one request
+ * @param maxCollectionVectors the maximum number of vectors in a collection, enforced by the service
+ * @param maxCollectionVectorBytes the maximum size of a collection's vectors, enforced by the service
  */
 @ConfigurationProperties("lynse.http")
 public record HttpApiSettings(
@@ -39,7 +37,7 @@ public record HttpApiSettings(
         @DefaultValue("1099511627776") long maxCollectionVectorBytes,
         @DefaultValue("true") boolean auditLog) {
 
-    /** One body is one buffer. */
+    /** A body must fit into one buffer. */
     private static final long MAX_BODY = Integer.MAX_VALUE - 64L;
 
     public HttpApiSettings {
@@ -49,7 +47,7 @@ public record HttpApiSettings(
         if (!requestTimeout.isPositive()) throw new IllegalArgumentException("lynse.http.request-timeout must be above 0: " + requestTimeout);
         if (jsonLimit.toBytes() < 1 || payloadLimit.toBytes() < 1) throw new IllegalArgumentException("lynse.http body limits must be above 0");
         if (jsonLimit.toBytes() > MAX_BODY || payloadLimit.toBytes() > MAX_BODY) {
-            throw new IllegalArgumentException("lynse.http body limits must stay below 2 GB: one body is one buffer");
+            throw new IllegalArgumentException("lynse.http body limits must stay below 2 GB, because a body must fit into one buffer");
         }
         atLeastOne("request-memory", requestMemory);
         atLeastOne("request-heap", requestHeap);
@@ -62,12 +60,12 @@ public record HttpApiSettings(
         return new ApiKeys(apiKey, acceptedApiKeys);
     }
 
-    /** Bytes outside the heap that requests may hold at one time. */
+    /** Returns the off-heap bytes that requests may hold at once. */
     public long requestMemoryBytes() {
         return requestMemory != null ? requestMemory.toBytes() : Machine.memoryBytes() / 4;
     }
 
-    /** Bytes of the heap that requests may hold at one time. */
+    /** Returns the heap bytes that requests may hold at once. */
     public long requestHeapBytes() {
         return requestHeap != null ? requestHeap.toBytes() : Runtime.getRuntime().maxMemory() / 4;
     }
@@ -76,7 +74,7 @@ public record HttpApiSettings(
         if (size != null && size.toBytes() < 1) throw new IllegalArgumentException("lynse.http." + name + " must be above 0: " + size);
     }
 
-    /** Everything but the keys. */
+    /** Describes the settings without revealing the keys. */
     @Override
     public String toString() {
         return "HttpApiSettings[key=" + keys() + ", jsonLimit=" + jsonLimit + ", payloadLimit=" + payloadLimit

@@ -17,7 +17,11 @@ enum LogFormat {
     private static final String TEXT_PATTERN =
             "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %replace(%msg %kvp){'[\\x00-\\x1f\\x7f-\\x9f]', '?'}%n%ex";
 
-    /** @throws SettingsException if the value of {@code --log-format} is invalid */
+    /**
+     * Returns the format for a value of {@code --log-format}.
+     *
+     * @throws SettingsException if the value is invalid
+     */
     static LogFormat choose(String setting, boolean terminal) {
         return switch (setting.toLowerCase(Locale.ROOT)) {
             case "json" -> JSON;

@@ -15,10 +15,7 @@ import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * Gives an option that is not on the command line its value: from its environment variables (see {@link Env}), then from the
- * {@code --config} file; else its own default stays. Remembers where a value came from, so that an error can say so.
- */
+/** Supplies the value of an option that is not on the command line. It tries the option's environment variables (see {@link Env}), then the {@code --config} file, and otherwise keeps the default. It records the source of each value for error messages. */
 final class OptionSources implements IDefaultValueProvider {
 
     private static final String CONFIG = "--config";
@@ -32,7 +29,7 @@ final class OptionSources implements IDefaultValueProvider {
         this.file = file;
     }
 
-    /** Looks for {@code --config} ahead of the parser, which asks for values before it has read the arguments. */
+    /** Finds {@code --config} before parsing, because picocli requests default values before it reads the arguments. */
     static OptionSources of(List<String> args, Map<String, String> environment) {
         Path path = null;
         for (int i = 0; i < args.size(); i++) {
@@ -57,12 +54,16 @@ final class OptionSources implements IDefaultValueProvider {
         return null;
     }
 
-    /** Where the option's value was found, to be put before an error's text; empty for the command line itself. */
+    /** Returns the source of the option's value as a prefix for an error message, or an empty string for the command line. */
     String origin(@Nullable ArgSpec arg) {
         return arg instanceof OptionSpec option && origins.containsKey(option.longestName()) ? origins.get(option.longestName()) + ": " : "";
     }
 
-    /** @throws SettingsException if the file has keys that neither this command nor the other role reads */
+    /**
+     * Checks the keys of the config file.
+     *
+     * @throws SettingsException if a key is used by neither this command nor the other server role
+     */
     void checkKeys(List<OptionSpec> options) {
         var known = new HashSet<>(ServeOptions.OTHER_ROLE_KEYS);
         options.forEach(option -> known.addAll(keys(option)));

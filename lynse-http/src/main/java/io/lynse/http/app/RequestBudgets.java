@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-/** What the requests of one process may hold in memory, and what the metrics page says of it. */
+/** The memory budgets for all requests of one process, and their metrics. */
 public final class RequestBudgets implements MeterBinder {
 
     private final MemoryBudget heap;
@@ -18,7 +18,7 @@ public final class RequestBudgets implements MeterBinder {
         offHeap = new MemoryBudget("outside the heap", offHeapBytes);
     }
 
-    /** What one more request may hold. */
+    /** Returns the memory for a new request. */
     public RequestMemory request() {
         return new RequestMemory(heap, offHeap);
     }
@@ -31,10 +31,10 @@ public final class RequestBudgets implements MeterBinder {
 
     private static void bind(MeterRegistry registry, String kind, MemoryBudget budget) {
         Gauge.builder("lynse.request.memory", budget, MemoryBudget::taken).baseUnit("bytes").tag("kind", kind)
-                .description("memory that requests hold now: bodies, what is made of them, answers").register(registry);
+                .description("memory that requests currently hold: bodies, decoded data and responses").register(registry);
         Gauge.builder("lynse.request.memory.max", budget, MemoryBudget::bytesMax).baseUnit("bytes").tag("kind", kind)
-                .description("memory that requests may hold at one time; above it they get 429").register(registry);
+                .description("memory that requests may hold at once; further requests get a 429").register(registry);
         FunctionCounter.builder("lynse.request.memory.refused", budget, MemoryBudget::refused).tag("kind", kind)
-                .description("requests refused because this memory was full, or too small for them").register(registry);
+                .description("requests rejected because this memory budget was exhausted or too small").register(registry);
     }
 }

@@ -8,14 +8,16 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Parses and runs a serve command. A wrong setting is one clear line on standard error and exit code 2. */
+/** Parses and runs a serve command. An invalid setting produces one line on standard error and exit code 2. */
 public final class ServeCommand {
 
     private ServeCommand() {}
 
     /**
-     * @param command     a picocli command with {@link ServeOptions} as a mixin
-     * @param environment as {@link System#getenv()} gives it
+     * Runs the command.
+     *
+     * @param command a picocli command with {@link ServeOptions} as a mixin
+     * @param environment the environment variables, as from {@link System#getenv()}
      * @return the exit code
      */
     public static int run(Object command, ServeOptions options, List<String> args, Map<String, String> environment) {
@@ -48,17 +50,14 @@ public final class ServeCommand {
         return line.execute(args.toArray(String[]::new));
     }
 
-    /**
-     * A container that comes back may have another address, and had no name while it was away. The JDK would believe the old answers for 30 s and for 10, gRPC
-     * for 30. Both read this before they look up their first name.
-     */
+    /** Shortens DNS caching. A restarted container may have a new address, and its name does not resolve while it is down. By default, the JDK caches successful lookups for 30 s and failed ones for 10 s, and gRPC caches for 30 s. Both read these properties before their first lookup. */
     private static void forgetNamesSoon() {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         System.setProperty("networkaddress.cache.ttl", "2");
     }
 
-    /** Tells of each flag the environment variables that stand in for it, too. */
+    /** Returns help output that also lists the environment variables of each flag. */
     private static CommandLine.Help help(CommandSpec command, CommandLine.Help.ColorScheme colors) {
         return new CommandLine.Help(command, colors) {
             @Override

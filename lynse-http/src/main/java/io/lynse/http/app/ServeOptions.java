@@ -12,13 +12,12 @@ import org.springframework.boot.SpringApplication;
 import picocli.CommandLine.Option;
 
 /**
- * The flags of {@code lynse serve} that both services understand (wire contract, section 3); a picocli mixin. A service adds its
- * own options beside it, with {@link Env} where an environment variable stands in, and starts through {@link ServeCommand#run}.
- * Precedence: command line, environment, {@code --config} file, default.
+ * A picocli mixin with the flags of {@code lynse serve} that both services share. A service declares its own options next to it, with {@link Env} for their environment variables, and starts through {@link ServeCommand#run}.
+ * <p>The order of precedence is: command line, environment, {@code --config} file, default.
  */
 public final class ServeOptions {
 
-    /** Keys that a file shared by both roles may hold without the other role minding. */
+    /** Coordinator keys that are tolerated in any config file, so that both roles can share one file. */
     static final Set<String> OTHER_ROLE_KEYS = Set.of("cluster_config", "cluster_state", "shard_api_key", "accepted_shard_api_keys", "coordinator_id", "coordinator_uri",
             "coordinator_lease_secs", "metadata_owners", "metadata_wait_secs", "health_interval_secs", "health_failures", "health_fast_failover",
             "require_witness", "adopt_copy");
@@ -35,7 +34,7 @@ public final class ServeOptions {
     @Env({"LYNSE_PORT", "PORT"})
     private int port = 7637;
 
-    @Option(names = {"--data-dir", "--root"}, paramLabel = "DIR", defaultValue = ".", description = "data folder; default ${DEFAULT-VALUE}")
+    @Option(names = {"--data-dir", "--root"}, paramLabel = "DIR", defaultValue = ".", description = "data directory; default ${DEFAULT-VALUE}")
     @Env({"LYNSE_DATA_DIR", "LYNSE_ROOT"})
     private Path dataDir = Path.of(".");
 
@@ -43,23 +42,23 @@ public final class ServeOptions {
     @Env("LYNSE_API_KEY")
     private @Nullable String apiKey;
 
-    @Option(names = "--accepted-api-keys", paramLabel = "KEY", split = ",", description = "keys that callers may send instead, while keys are changed")
+    @Option(names = "--accepted-api-keys", paramLabel = "KEY", split = ",", description = "additional keys that callers may send, for key rotation")
     @Env("LYNSE_ACCEPTED_API_KEYS")
     private List<String> acceptedApiKeys = List.of();
 
-    @Option(names = "--tls-certificate", paramLabel = "FILE", description = "PEM: this process's certificate; with it HTTPS and gRPC over TLS alone are spoken")
+    @Option(names = "--tls-certificate", paramLabel = "FILE", description = "PEM certificate of this process; if set, HTTP and gRPC accept only TLS")
     @Env("LYNSE_TLS_CERTIFICATE")
     private @Nullable Path tlsCertificate;
 
-    @Option(names = "--tls-private-key", paramLabel = "FILE", description = "PEM: the key of that certificate")
+    @Option(names = "--tls-private-key", paramLabel = "FILE", description = "PEM private key of that certificate")
     @Env("LYNSE_TLS_PRIVATE_KEY")
     private @Nullable Path tlsPrivateKey;
 
-    @Option(names = "--tls-authority", paramLabel = "FILE", description = "PEM: who signs the certificates of the cluster's nodes; default those whom Java believes")
+    @Option(names = "--tls-authority", paramLabel = "FILE", description = "PEM CA certificate used to verify other nodes; default: the JVM trust store")
     @Env("LYNSE_TLS_AUTHORITY")
     private @Nullable Path tlsAuthority;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "settings file: JSON if it ends in .json, else INI")
+    @Option(names = "--config", paramLabel = "FILE", description = "settings file: JSON if the name ends in .json, otherwise INI")
     private @Nullable Path config;
 
     @Option(names = "--workers", paramLabel = "N", description = "accepted for compatibility: requests run on virtual threads")
@@ -70,23 +69,23 @@ public final class ServeOptions {
     @Env("LYNSE_KEEP_ALIVE_SECS")
     private int keepAliveSecs = 75;
 
-    @Option(names = "--request-timeout-secs", paramLabel = "SECS", defaultValue = "300", description = "longest time a request may take; default ${DEFAULT-VALUE}")
+    @Option(names = "--request-timeout-secs", paramLabel = "SECS", defaultValue = "300", description = "maximum duration of a request; default ${DEFAULT-VALUE}")
     @Env("LYNSE_CLIENT_REQUEST_TIMEOUT_SECS")
     private double requestTimeoutSecs = 300;
 
-    @Option(names = "--json-limit-mb", paramLabel = "MB", defaultValue = "256", description = "largest JSON body; default ${DEFAULT-VALUE}")
+    @Option(names = "--json-limit-mb", paramLabel = "MB", defaultValue = "256", description = "maximum size of a JSON body; default ${DEFAULT-VALUE}")
     @Env("LYNSE_JSON_LIMIT_MB")
     private int jsonLimitMb = 256;
 
-    @Option(names = "--payload-limit-mb", paramLabel = "MB", defaultValue = "512", description = "largest binary body; default ${DEFAULT-VALUE}")
+    @Option(names = "--payload-limit-mb", paramLabel = "MB", defaultValue = "512", description = "maximum size of a binary body; default ${DEFAULT-VALUE}")
     @Env("LYNSE_PAYLOAD_LIMIT_MB")
     private int payloadLimitMb = 512;
 
-    @Option(names = "--slow-query-warn-ms", paramLabel = "MS", defaultValue = "1000", description = "log searches that take longer, 0: none; default ${DEFAULT-VALUE}")
+    @Option(names = "--slow-query-warn-ms", paramLabel = "MS", defaultValue = "1000", description = "log searches that take longer than this, 0: disabled; default ${DEFAULT-VALUE}")
     @Env("LYNSE_SLOW_QUERY_WARN_MS")
     private int slowQueryWarnMs = 1000;
 
-    @Option(names = "--max-top-k", paramLabel = "N", defaultValue = "10000", description = "largest k, 0: unlimited; default ${DEFAULT-VALUE}")
+    @Option(names = "--max-top-k", paramLabel = "N", defaultValue = "10000", description = "maximum k of a search, 0: unlimited; default ${DEFAULT-VALUE}")
     @Env("LYNSE_MAX_TOP_K")
     private int maxTopK = 10_000;
 
@@ -103,7 +102,7 @@ public final class ServeOptions {
     @Env("LYNSE_MAX_COLLECTION_VECTOR_BYTES")
     private long maxCollectionVectorBytes = 1L << 40;
 
-    @Option(names = "--audit-log", negatable = true, defaultValue = "true", fallbackValue = "true", description = "log what changes databases and collections; on by default")
+    @Option(names = "--audit-log", negatable = true, defaultValue = "true", fallbackValue = "true", description = "log requests that change databases and collections; on by default")
     @Env("LYNSE_AUDIT_LOG")
     private boolean auditLog = true;
 
@@ -151,7 +150,11 @@ public final class ServeOptions {
         return !disableInternalRpc;
     }
 
-    /** @throws SettingsException naming the flags whose files cannot be used */
+    /**
+     * Returns the TLS configuration.
+     *
+     * @throws SettingsException if the certificate or key files cannot be used
+     */
     public Tls tls() {
         try {
             return Tls.of(new TlsSettings(tlsCertificate, tlsPrivateKey, tlsAuthority));
@@ -160,7 +163,11 @@ public final class ServeOptions {
         }
     }
 
-    /** @throws SettingsException naming the flag whose value cannot be */
+    /**
+     * Validates the options.
+     *
+     * @throws SettingsException if a flag has an invalid value
+     */
     void check() {
         if (!role.equals("single") && !role.equals("coordinator")) throw new SettingsException("--role must be single or coordinator: " + role);
         if (port < 0 || port > 65_535) throw new SettingsException("--port must be 0 to 65535: " + port);
@@ -188,7 +195,7 @@ public final class ServeOptions {
         if (value < least) throw new SettingsException(flag + " must be at least " + least + ": " + value);
     }
 
-    /** These settings as Spring properties. */
+    /** Returns these settings as Spring properties. */
     public Map<String, Object> springProperties() {
         var properties = new LinkedHashMap<String, Object>();
         properties.put("server.address", host);
@@ -219,8 +226,9 @@ public final class ServeOptions {
     }
 
     /**
-     * A Boot application with these settings, above anything Boot itself would take from the environment.
-     * @param more properties of the service's own options
+     * Returns a Spring Boot application with these settings, which override any that Spring Boot would take from the environment.
+     *
+     * @param more the properties of the service's own options
      */
     public SpringApplication application(Class<?> main, Map<String, Object> more) {
         var properties = new LinkedHashMap<>(springProperties());

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** The open paths: who answers here, is it alive, is it ready (wire contract 2.1, 10.1). */
+/** Serves the paths that need no API key: service identity, liveness and readiness. */
 @Controller
 final class ServiceController {
 

@@ -6,29 +6,39 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** What a service says of itself on the open paths: a node answers bare objects, a coordinator wraps them (wire contract 2.1, 10.1). */
+/** Supplies the responses for the paths that need no API key. A shard node returns plain objects, and a coordinator wraps them in an envelope. */
 public interface ServiceFace {
 
-    /** Body of {@code GET /}. */
+    /** Returns the body of {@code GET /}. */
     Map<String, Object> root();
 
-    /** Body of {@code GET /healthz} and {@code GET /health}: the process answers, and that is all it says. */
+    /** Returns the body of {@code GET /healthz} and {@code GET /health}, which show only that the process is alive. */
     Map<String, Object> health();
 
-    /** Answer of {@code GET /readyz}. */
+    /** Returns the response to {@code GET /readyz}. */
     Readiness readiness();
 
-    /** @param ready 200 if so, else 503 */
+    /**
+     * A readiness response.
+     *
+     * @param ready true for status 200, false for 503
+     */
     record Readiness(boolean ready, Map<String, Object> body) {}
 
-    /** @param ready whether this node can serve its own part; never asks a peer */
+    /**
+     * Returns the responses of a shard node.
+     *
+     * @param ready whether this node can serve its own data; must not contact a peer
+     */
     static ServiceFace node(Path dataDir, BooleanSupplier ready) {
         return node(dataDir, ready, Map::of);
     }
 
     /**
-     * @param ready   as above
-     * @param trouble what people should know besides; empty: all is well, and readiness says no more than the original does
+     * Returns the responses of a shard node that can report problems.
+     *
+     * @param ready whether this node can serve its own data; must not contact a peer
+     * @param trouble additional entries for the readiness body; if empty, the body is the same as LynseDB's
      */
     static ServiceFace node(Path dataDir, BooleanSupplier ready, Supplier<Map<String, Object>> trouble) {
         String root = dataDir.toAbsolutePath().normalize().toString();
@@ -54,7 +64,11 @@ public interface ServiceFace {
         };
     }
 
-    /** @param ready whether this coordinator can route requests; never asks a peer */
+    /**
+     * Returns the responses of a coordinator.
+     *
+     * @param ready whether this coordinator can route requests; must not contact a peer
+     */
     static ServiceFace coordinator(BooleanSupplier ready) {
         return new ServiceFace() {
             @Override

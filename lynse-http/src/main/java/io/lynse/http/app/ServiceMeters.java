@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The original's metrics of a whole server (wire contract 3), as far as this layer knows them, and whether it is ready. */
+/** Registers the readiness gauge, and those of LynseDB's server-wide metrics that the HTTP layer can supply. */
 final class ServiceMeters implements MeterBinder {
 
     private static final Path PROCESS_STATUS = Path.of("/proc/self/status");
@@ -34,15 +34,15 @@ final class ServiceMeters implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("lynsedb.up", () -> 1).register(registry);
-        Gauge.builder("lynse.ready", face, self -> self.readiness().ready() ? 1 : 0).description("1 while /readyz answers 200").register(registry);
+        Gauge.builder("lynse.ready", face, self -> self.readiness().ready() ? 1 : 0).description("1 while /readyz returns 200").register(registry);
         TimeGauge.builder("lynsedb.server.start.time", () -> startSeconds, TimeUnit.SECONDS).register(registry);
-        // The names end in _total, which the client library gives to counters alone; so counters they are, though they may fall.
+        // The names must end in _total, which the client library allows only for counters. These are therefore counters, although they can decrease.
         FunctionCounter.builder("lynsedb.databases", catalog, told(all -> all.listDatabases().size())).register(registry);
         FunctionCounter.builder("lynsedb.collections", catalog, told(ServiceMeters::collections)).register(registry);
         Gauge.builder("lynsedb.process.resident.memory", () -> residentBytes(PROCESS_STATUS)).baseUnit("bytes").register(registry);
     }
 
-    /** NaN while the service cannot tell (a copy in quarantine): one failure would cost all other metrics. */
+    /** Makes a count return NaN while the service is unavailable, such as when its data is quarantined. An exception would fail the whole scrape. */
     private static ToDoubleFunction<CatalogOperations> told(ToDoubleFunction<CatalogOperations> count) {
         return catalog -> {
             try {

@@ -1,4 +1,4 @@
-/** Start-up of the HTTP API: flags, settings, and the one configuration both services import. */
+/** Startup of the HTTP API: flags, settings, and the Spring configuration that both services import. */
 @NullMarked
 package io.lynse.http.app;
 

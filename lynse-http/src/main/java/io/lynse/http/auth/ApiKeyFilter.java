@@ -15,10 +15,7 @@ import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lets in who sends a key, as a bearer token or as the password of HTTP Basic (wire contract 2.4). Paths are compared as they
- * were sent, so no encoding of another path can pass for an open one.
- */
+/** Requires an API key, sent as a bearer token or as the HTTP Basic password. Paths are compared before decoding, so no encoding of a protected path can match a public one. */
 public final class ApiKeyFilter implements Filter {
 
     private static final Set<String> OPEN = Set.of("/", "/healthz", "/health", "/readyz");

@@ -6,11 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one kind of door. A process sends {@code own} to others of its kind, and lets in who brings that one or one of {@code accepted}:
- * while the keys of a running cluster are changed node by node, old and new ones are about.
+ * The API keys of one kind of endpoint. A process sends {@code own} to its peers, and accepts that key or any key in {@code accepted}. This allows keys to be rotated node by node in a running cluster.
  *
- * @param own      null: there is no key, and whoever comes is let in
- * @param accepted others that callers may bring; empty ones count for nothing, as an empty password must never open a door
+ * @param own the primary key, or null if every caller is accepted
+ * @param accepted additional keys that callers may send; empty keys are ignored, so that an empty password never authenticates
  */
 public record ApiKeys(@Nullable String own, List<String> accepted) {
 
@@ -19,26 +18,30 @@ public record ApiKeys(@Nullable String own, List<String> accepted) {
     public ApiKeys {
         if (own != null && own.isEmpty()) own = null;
         accepted = accepted.stream().map(String::strip).filter(key -> !key.isEmpty()).toList();
-        if (own == null && !accepted.isEmpty()) throw new IllegalArgumentException("keys are accepted only where there is an own one: without it every caller is let in");
+        if (own == null && !accepted.isEmpty()) throw new IllegalArgumentException("additional accepted keys require an API key: without one, every caller is accepted");
     }
 
-    /** @param own null or empty: none */
+    /** Returns a single key, or no key if {@code own} is null or empty. */
     public static ApiKeys of(@Nullable String own) {
         return new ApiKeys(own, List.of());
     }
 
-    /** @param given null: nothing was sent */
+    /**
+     * Returns whether a caller's key is valid.
+     *
+     * @param given the key, or null if the caller sent none
+     */
     public boolean letIn(@Nullable String given) {
         if (own == null) return true;
         if (given == null) return false;
         byte[] sent = given.getBytes(StandardCharsets.UTF_8);
-        // Takes as long for a near miss as for a far one, and every key is looked at, whichever fits.
+        // Compare in constant time, and always compare every key, so that timing reveals nothing.
         boolean fits = MessageDigest.isEqual(sent, own.getBytes(StandardCharsets.UTF_8));
         for (String key : accepted) fits |= MessageDigest.isEqual(sent, key.getBytes(StandardCharsets.UTF_8));
         return fits;
     }
 
-    /** No key. */
+    /** Describes the keys without revealing them. */
     @Override
     public String toString() {
         return own == null ? "none" : accepted.isEmpty() ? "set" : "set, " + accepted.size() + " more accepted";

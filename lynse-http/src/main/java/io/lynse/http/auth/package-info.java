@@ -1,4 +1,4 @@
-/** The API key of the public port. */
+/** API key authentication for the public port. */
 @NullMarked
 package io.lynse.http.auth;
 

@@ -12,47 +12,57 @@ import org.jspecify.annotations.Nullable;
 /** Creates, lists, describes and drops databases and collections. See {@link Backend} for the common contract. */
 public interface CatalogOperations {
 
-    /** Sorted. */
+    /** Returns the database names, sorted. */
     List<String> listDatabases();
 
     boolean databaseExists(String database);
 
-    /** Creates a database; one that exists stays as it is, unless it is to be dropped first. */
+    /** Creates a database. An existing database is kept, unless {@code dropIfExists} is set. */
     void createDatabase(String database, boolean dropIfExists, Deadline deadline);
 
-    /** Drops a database with all it holds; one that does not exist is no error. */
+    /** Drops a database and its collections. Has no effect if it does not exist. */
     void dropDatabase(String database, Deadline deadline);
 
-    /** Sorted by name. @throws LynseException NotFound if the database does not exist */
+    /**
+     * Returns the collections of a database, sorted by name.
+     *
+     * @throws LynseException NotFound if the database does not exist
+     */
     List<CollectionInfo> listCollections(String database);
 
     boolean collectionExists(CollectionName name);
 
     /**
-     * Opens or creates. For an existing collection the stored dimension and description win.
+     * Opens a collection, or creates it if it does not exist. An existing collection keeps its dimension and description.
+     *
      * @throws LynseException NotFound if the database does not exist; InvalidArgument if the element type differs from the stored one
      */
     CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline);
 
-    /** @throws LynseException NotFound if the database or the collection does not exist */
+    /**
+     * Returns the collection with this name.
+     *
+     * @throws LynseException NotFound if the database or the collection does not exist
+     */
     CollectionInfo describeCollection(CollectionName name);
 
-    /** Drops a collection; one that does not exist is no error. @throws LynseException NotFound if the database does not exist */
+    /**
+     * Drops a collection. Has no effect if it does not exist.
+     *
+     * @throws LynseException NotFound if the database does not exist
+     */
     void dropCollection(CollectionName name, Deadline deadline);
 
     void updateDescription(CollectionName name, String description, Deadline deadline);
 
-    /**
-     * Whether a public id routes as the client should know it (wire contract 6.4): {@code "internal"}, {@code "external"} or null,
-     * or empty on a service whose configuration must not have the key at all (one node).
-     */
+    /** Returns the {@code integer_id_routing} value that clients expect: {@code "internal"}, {@code "external"} or null. A single node returns {@link IntegerRouting#ABSENT}, because its configuration must not contain the key. */
     IntegerRouting integerRouting(CollectionName name, Deadline deadline);
 
-    /** The value of {@code integer_id_routing} in a collection's configuration, or that the key is absent. */
+    /** The value of {@code integer_id_routing} in a collection's configuration, or the absence of that key. */
     record IntegerRouting(boolean present, @Nullable String value) {
         public static final IntegerRouting ABSENT = new IntegerRouting(false, null);
     }
 
-    /** What the collection's configuration holds besides the common keys (a cluster: its routing table). */
+    /** Returns the service-specific keys of a collection's configuration, such as a cluster's routing table. */
     Map<String, Object> extraConfig(CollectionName name);
 }

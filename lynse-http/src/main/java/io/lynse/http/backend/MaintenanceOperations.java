@@ -11,20 +11,22 @@ import org.jspecify.annotations.Nullable;
 public interface MaintenanceOperations {
 
     /**
-     * Records the wanted index and waits until searches are answered by it; null removes it.
-     * @param parameters of the mode
+     * Sets the collection's index and waits until searches use it.
+     *
+     * @param mode the index mode, or null to remove the index
+     * @param parameters the build parameters for the mode
      */
     void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline);
 
-    /** Forgets tombstoned rows for good. @return how many */
+    /** Permanently removes the rows that have a tombstone, and returns their number. */
     long compact(CollectionName name, Deadline deadline);
 
-    /** How far a durability call goes. Every acknowledged write is durable already: these move it into segments. */
+    /** The kind of durability call. Every acknowledged write is already durable, so these calls only move rows into segments. */
     enum Durability { COMMIT, FLUSH, CHECKPOINT, CLOSE }
 
     void persist(CollectionName name, Durability durability, Deadline deadline);
 
-    /** Where the collection lies on disk. On a cluster the path is null and every group names its own. */
+    /** Returns the collection's directory. On a cluster the path is null, and each group reports its own. */
     StoragePath storagePath(CollectionName name, Deadline deadline);
 
     record StoragePath(@Nullable String path, List<GroupPath> groups) {}

@@ -14,16 +14,21 @@ import io.lynse.model.Rows;
 public interface ReadOperations {
 
     /**
-     * Reads stored rows, tombstoned ones included.
-     * @param memory where the answer lies: not to be read when the request's memory is free
-     * @throws LynseException InvalidArgument {@code external id X does not exist} when an id that was named is missing
+     * Reads stored rows, including rows with a tombstone.
+     *
+     * @param memory the memory that holds the result, which must not be read after that memory is freed
+     * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id is missing
      */
     Rows read(
             CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline);
 
-    /** Whether a row has this id, tombstoned or not. */
+    /** Returns whether a row has this id, even if it has a tombstone. */
     boolean hasRow(CollectionName name, Ids id, Reading reading, Deadline deadline);
 
-    /** Counts a collection. @param withFieldNames whether to collect the names of all fields, which reads every row */
+    /**
+     * Returns the statistics of a collection.
+     *
+     * @param withFieldNames whether to collect the names of all fields, which reads every row
+     */
     CollectionStats stats(CollectionName name, boolean withFieldNames, Reading reading, Deadline deadline);
 }

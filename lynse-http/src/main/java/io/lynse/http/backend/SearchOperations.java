@@ -12,18 +12,28 @@ import java.util.List;
 /** Runs vector searches. See {@link Backend} for the common contract. */
 public interface SearchOperations {
 
-    /** @param memory counts what the answer takes */
+    /**
+     * Runs one search.
+     *
+     * @param memory accounts for the result
+     */
     SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline);
 
     /**
-     * @param queries float32, one per row
-     * @param memory  counts what the answer takes
+     * Runs a batch of queries on the node.
+     *
+     * @param queries float32 vectors, one per query
+     * @param memory charged for the response
      */
     BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline);
 
-    /** @param holdsTextIds whether the collection ever stored a text id, which the binary answers cannot name */
+    /**
+     * The result of one query.
+     *
+     * @param holdsTextIds whether the collection ever stored a string id, which binary responses cannot represent
+     */
     record SearchResult(Hits hits, boolean holdsTextIds) {}
 
-    /** One list of hits per query, in the order of the queries. */
+    /** The result of a batch search, with one list of hits per query, in query order. */
     record BatchSearchResult(List<Hits> results, boolean holdsTextIds) {}
 }

@@ -14,15 +14,18 @@ public interface WriteOperations {
 
     /**
      * Writes a batch.
-     * @param key    the client's name for the request: one that comes again is answered by what the first came to, generated ids included,
-     *               and not done again; null: it has none
-     * @param memory in which the batch lies: retained by whoever needs it longer than this call takes
+     *
+     * @param key the idempotency key, or null. A retry with the same key is not executed again and gets the original result, including generated ids.
+     * @param memory the memory that holds the batch; an implementation must retain it if it needs the batch after this call
      * @return the ids of the rows, in row order
-     * @throws LynseException InvalidArgument when refused as a whole; PartialWrite when some groups took their part and others did not;
-     *         KeyReused when the key names another request
+     * @throws LynseException InvalidArgument if the whole batch is rejected; PartialWrite if only some groups accepted their part; KeyReused if the key was used for another request
      */
     Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline);
 
-    /** Sets or lifts tombstones; unknown ids are ignored. @param key as above */
+    /**
+     * Sets or removes tombstones. Unknown ids are ignored.
+     *
+     * @param key the idempotency key, as for {@link #write}
+     */
     void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline);
 }

@@ -6,13 +6,10 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The bytes of an answer in one growing array. With somewhere to send them they go there whenever {@link #HELD_MAX} have gathered:
- * a large answer is never held as a whole, and has no announced length.
- */
+/** Buffers a response in a growing array. If an output stream is given, the buffer is flushed to it at about {@link #HELD_MAX} bytes. A large response is therefore never held in full, and has no Content-Length. */
 abstract class AnswerBytes {
 
-    /** Bytes that are gathered before any are sent. */
+    /** The approximate number of bytes that are buffered before any are sent. */
     static final int HELD_MAX = 256 * 1024;
 
     byte[] bytes;
@@ -21,13 +18,17 @@ abstract class AnswerBytes {
     private final @Nullable OutputStream out;
     private boolean sent;
 
-    /** @param out where bytes go when there are many; null: all are kept */
+    /**
+     * Creates a buffer.
+     *
+     * @param out the stream to which a large response is flushed, or null to keep all bytes
+     */
     AnswerBytes(int expected, @Nullable OutputStream out) {
         this.out = out;
         this.bytes = new byte[Math.max(out == null ? expected : Math.min(expected, HELD_MAX), 64)];
     }
 
-    /** Makes room at {@link #size}. */
+    /** Ensures that the given number of bytes can be written at {@link #size}. */
     final void room(int more) {
         if (bytes.length - size >= more) return;
         if (out != null && size >= HELD_MAX / 2) {
@@ -37,17 +38,17 @@ abstract class AnswerBytes {
         bytes = Arrays.copyOf(bytes, Math.max((int) Math.min(bytes.length * 2L, Integer.MAX_VALUE - 64), Math.addExact(size, more)));
     }
 
-    /** Bytes that were not sent yet. */
+    /** Returns the number of bytes that have not been sent. */
     public final int size() {
         return size;
     }
 
-    /** Those that were not sent yet. */
+    /** Returns the bytes that have not been sent. */
     public final byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Sends the rest; announces the length if that is all. */
+    /** Sends the remaining bytes. Sets Content-Length if nothing was sent before. */
     public final void finish(HttpServletResponse response) throws IOException {
         if (!sent) response.setContentLength(size);
         response.getOutputStream().write(bytes, 0, size);

@@ -8,23 +8,23 @@ import io.lynse.model.Rows;
 import io.lynse.model.field.FieldBlock;
 import java.util.List;
 
-/** The binary answers of the wire contract, 5.2, 5.3 and 5.5. All numbers little-endian. */
+/** Encodes the binary responses of docs/reference/http-api.md. All numbers are little-endian. */
 public final class BinaryAnswer {
 
-    /** Fields are made into text, cut to length, and copied into the answer. */
+    /** The memory factor for fields, which are converted to JSON, trimmed to length, and copied into the response. */
     public static final long FIELD_COPIES = 4;
 
     private static final byte[] NO_JSON = new byte[0];
 
     private BinaryAnswer() {}
 
-    /** u32 n, n u64 ids, n f32 scores, u32 L, L bytes of a JSON list of n objects; L = 0 when fields were not asked for. */
+    /** Writes search hits: u32 n, n u64 ids, n f32 scores, u32 L, and L bytes of a JSON list of n objects. L is 0 if fields were not requested. */
     public static BinaryOut hits(Hits hits, boolean withFields, BinaryOut out) {
         refuseTextIds(hits.ids());
         return put(hits, withFields, out);
     }
 
-    /** u32 number of queries, then one block of {@link #hits} per query. */
+    /** Writes batch results: the number of queries as u32, then one {@link #hits} block per query. */
     public static BinaryOut batch(List<Hits> results, boolean withFields, BinaryOut out) {
         for (Hits hits : results) refuseTextIds(hits.ids()); // before anything is sent
         out.u32(results.size());
@@ -32,7 +32,7 @@ public final class BinaryAnswer {
         return out;
     }
 
-    /** u32 n, u32 dimension, n * dimension f32, n u64 ids, u32 L, L bytes of a JSON list of n objects. */
+    /** Writes rows: u32 n, u32 dimension, n * dimension f32, n u64 ids, u32 L, and L bytes of a JSON list of n objects. */
     public static BinaryOut rows(Rows rows, BinaryOut out) {
         refuseTextIds(rows.ids());
         int dimension = rows.vectors().dimension();
@@ -56,12 +56,12 @@ public final class BinaryAnswer {
         return new JsonOut(64 * rows).fields(fields, rows).toBytes();
     }
 
-    /** A u64 cannot name a row with a text id, and a made-up number would name another row. */
+    /** Rejects string ids. A u64 cannot represent them, and a substitute number would identify another row. */
     private static void refuseTextIds(Ids ids) {
         if (!ids.allInts()) refuseTextIds();
     }
 
     public static void refuseTextIds() {
-        throw new LynseException(new LynseError.Conflict("the collection holds string ids, which binary answers cannot name: use the JSON endpoint"));
+        throw new LynseException(new LynseError.Conflict("the collection contains string ids, which a binary response cannot represent: use the JSON endpoint"));
     }
 }

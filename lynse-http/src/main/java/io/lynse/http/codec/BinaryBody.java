@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** The binary request bodies of the wire contract, 5.1 and 5.4. All numbers little-endian, no padding, nothing left over. */
+/** Decodes the binary request bodies of docs/reference/http-api.md. All numbers are little-endian, with no padding and no trailing bytes. */
 public final class BinaryBody {
 
     private static final byte[] FIELDS_MAGIC = {'L', 'D', 'B', 'F', '1'};
@@ -25,14 +25,14 @@ public final class BinaryBody {
     private BinaryBody() {}
 
     /**
-     * The whole body; less than announced when the client breaks off, which the caller's own check of the size finds.
+     * Reads the whole body. If the client disconnects, the result is shorter than declared, which the caller's size check detects.
      *
-     * @param length as announced; -1: unknown
-     * @param memory where it is kept
+     * @param length the declared length, or -1 if unknown
+     * @param memory the memory in which the body is allocated
      */
     public static ByteBuffer readAll(InputStream in, long length, RequestMemory memory) throws IOException {
         ByteBuffer body = memory.allocate(length < 0 ? FIRST_BYTES : length);
-        // A buffer of the heap is read into; the container's own way into others moves positions and limits as it likes.
+        // Always read into a heap array. The servlet container's read into other buffers changes their position and limit unpredictably.
         byte[] part = body.hasArray() ? body.array() : new byte[PART_BYTES];
         while (true) {
             while (body.hasRemaining()) {
@@ -49,7 +49,7 @@ public final class BinaryBody {
         }
     }
 
-    /** The element type that {@code vector_encoding} names. */
+    /** Returns the element type named by {@code vector_encoding}. */
     public static ElementType encoding(QueryParameters parameters) {
         String name = parameters.textOrNull("vector_encoding");
         return switch (name) {
@@ -61,8 +61,9 @@ public final class BinaryBody {
     }
 
     /**
-     * Exactly {@code count} vectors and nothing else.
-     * @param field whose number {@code count} is, for the message
+     * Decodes a body that consists of exactly {@code count} vectors.
+     *
+     * @param field the parameter from which {@code count} came, for error messages
      */
     public static Vectors vectors(ByteBuffer body, String field, int count, int dimension, ElementType encoding) {
         long expected = bytes(count, dimension, encoding);
@@ -72,7 +73,7 @@ public final class BinaryBody {
         return finite(new Vectors(count, dimension, encoding, body));
     }
 
-    /** The same vectors as float32. */
+    /** Converts vectors to float32. */
     public static Vectors widened(Vectors vectors, RequestMemory memory) {
         if (vectors.encoding() == ElementType.FLOAT32) return vectors;
         int dimension = vectors.dimension();
@@ -86,8 +87,9 @@ public final class BinaryBody {
     }
 
     /**
-     * Vectors, ids and fields in one body.
-     * @param parameters {@code ids_encoding}, {@code ids_start}
+     * Decodes a body with vectors, ids and fields.
+     *
+     * @param parameters supplies {@code ids_encoding} and {@code ids_start}
      */
     public static Items items(ByteBuffer body, int count, int dimension, ElementType encoding, QueryParameters parameters) {
         long vectorBytes = bytes(count, dimension, encoding);
@@ -100,7 +102,11 @@ public final class BinaryBody {
         return new Items(vectors, ids, fields(body, count));
     }
 
-    /** @param fields {@link FieldBlock#NONE} when the body holds none */
+    /**
+     * The decoded rows of a body.
+     *
+     * @param fields {@link FieldBlock#NONE} if the body has no fields
+     */
     public record Items(Vectors vectors, Ids ids, FieldBlock fields) {}
 
     private static Ids ids(ByteBuffer body, int count, QueryParameters parameters) {
@@ -148,7 +154,7 @@ public final class BinaryBody {
         }
     }
 
-    /** More than any body has, if it does not fit a long. */
+    /** Returns the size of the vectors in bytes, or {@code Long.MAX_VALUE} if no body could hold them. */
     private static long bytes(int count, int dimension, ElementType encoding) {
         long elements = Math.multiplyFull(count, dimension);
         return elements > Integer.MAX_VALUE ? Long.MAX_VALUE : elements * encoding.bytes();

@@ -14,8 +14,10 @@ public final class BinaryOut extends AnswerBytes {
     private static final VarHandle FLOAT = MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
 
     /**
-     * @param expected bytes, a guess
-     * @param out      where the beginning of a large answer is sent while the rest is made; null: all of it is kept
+     * Creates a writer.
+     *
+     * @param expected the estimated size in bytes
+     * @param out the stream to which a large response is flushed while it is written, or null to keep all bytes
      */
     public BinaryOut(int expected, @Nullable OutputStream out) {
         super(expected, out);
@@ -44,7 +46,7 @@ public final class BinaryOut extends AnswerBytes {
         return this;
     }
 
-    /** u32 length, then the bytes. */
+    /** Writes a u32 length followed by the bytes. */
     BinaryOut block(byte[] block) {
         u32(block.length).room(block.length);
         System.arraycopy(block, 0, bytes, size, block.length);

@@ -3,7 +3,7 @@ package io.lynse.http.codec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** The caller hung up, or sent less than it announced. */
+/** Thrown when the client disconnects, or sends fewer bytes than it declared. */
 public final class BrokenTransfer extends UncheckedIOException {
 
     private static final long serialVersionUID = 1;

@@ -6,17 +6,18 @@ import java.math.BigInteger;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/** Streams JSON objects into LDBF1. Integers beyond 64 bits become floats, as in the original; a float must be finite. */
+/** Streams JSON objects into LDBF1. Integers beyond 64 bits become floats, as in LynseDB. Floats must be finite. */
 final class FieldJson {
 
-    /** Deepest nesting that LDBF1 holds. */
+    /** The maximum nesting depth of LDBF1. */
     private static final int DEPTH_MAX = 128;
 
     private FieldJson() {}
 
     /**
-     * Writes the object that the parser stands at the start of, as the body of a row's record.
-     * @throws FieldFormatException if a value cannot be held
+     * Writes the object at the parser's current position as the body of a row's record.
+     *
+     * @throws FieldFormatException if LDBF1 cannot represent a value
      */
     static void object(JsonParser json, FieldWriter out) {
         int place = out.begin();

@@ -7,12 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads the numbers of a JSON array from a {@link JsonInput}, each rounded to the nearest float32 as {@link Float#parseFloat} does.
- *
- * <p>The idea: up to 18 digits fit a long without loss. That long times a power of ten is a double at most 2 units in the last
- * place off, and the cast to float is exact unless the double lies that close to the middle of two floats. Such numbers, and those
- * with more digits or an exponent, are left to parseFloat. Fraction digits are taken eight at a time from one long (D. Lemire,
- * "Number parsing at a gigabyte per second", 2021). Costs about a third of Jackson's reading.
+ * Parses the numbers of a JSON array from a {@link JsonInput}. Each is rounded to the nearest float32, exactly as by {@link Float#parseFloat}, at about a third of Jackson's cost.
+ * <p>Up to 18 digits fit into a long without loss. Multiplying that long by a power of ten gives a double with an error of at most 2 ulp. The cast to float then rounds correctly, unless the double is that close to the midpoint of two floats. Such numbers, and those with more digits or an exponent, fall back to parseFloat. Fraction digits are parsed eight at a time from one long (D. Lemire, "Number parsing at a gigabyte per second", 2021).
  */
 final class FloatReader {
 
@@ -22,24 +18,29 @@ final class FloatReader {
     private static final long[] TENS = {1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000};
     private static final int DIGITS_MAX = 18;
 
-    /** Bits of a double that a float has not; half of their range is the middle of two floats. */
+    /** The significand bits of a double that a float lacks. Half of their range is the midpoint of two floats. */
     private static final long DROPPED = (1L << 29) - 1;
     private static final long MIDDLE = 1L << 28;
-    private static final long DOUBT = 8; // units in the last place; the error is at most 2
+    private static final long DOUBT = 8; // in ulp; the actual error is at most 2
 
     private final JsonInput in;
     private float[] elements;
 
-    /** @param expected elements per array, a guess */
+    /**
+     * Creates a reader.
+     *
+     * @param expected the estimated number of elements per array
+     */
     FloatReader(JsonInput in, int expected) {
         this.in = in;
         this.elements = new float[Math.max(expected, 16)];
     }
 
     /**
-     * Reads up to the array's end. The input stands behind {@code [} and afterwards in front of {@code ]}.
-     * @return how many elements {@link #elements} now holds
-     * @throws TextRefusal naming the element that is no finite float32
+     * Reads the elements of an array. The input must be positioned after {@code [}, and is left before {@code ]}.
+     *
+     * @return the number of elements now in {@link #elements}
+     * @throws TextRefusal if an element is not a finite float32
      */
     int read(String field) {
         int count = 0;
@@ -64,7 +65,7 @@ final class FloatReader {
         elements = Arrays.copyOf(elements, elements.length * 2);
     }
 
-    /** What the last {@link #read} found, from the start; overwritten by the next. */
+    /** Returns the array whose first elements are the result of the last {@link #read}. The next read overwrites it. */
     float[] elements() {
         return elements;
     }
@@ -79,7 +80,7 @@ final class FloatReader {
         if (digit < 0 || digit > 9) throw notANumber(field, index, bytes[start]);
         long significand = digit;
         at++;
-        if (digit != 0) { // no digit may follow a leading zero; the caller then meets one where a comma belongs
+        if (digit != 0) { // no digit may follow a leading zero; the caller rejects one as a missing comma
             while ((digit = bytes[at] - '0') >= 0 && digit <= 9) {
                 significand = significand * 10 + digit;
                 at++;
@@ -91,7 +92,7 @@ final class FloatReader {
             int fraction = ++at;
             int found;
             do {
-                // A digit has 3 in its high nibble and, six added, still has: the lowest byte that fails is no digit.
+                // After the XOR, a digit's high nibble is 0, and stays 0 when 6 is added. The lowest byte that fails this test is the first non-digit.
                 long eight = (long) EIGHT_BYTES.get(bytes, at) ^ 0x3030_3030_3030_3030L;
                 found = Long.numberOfTrailingZeros((eight | eight + 0x0606_0606_0606_0606L) & 0xF0F0_F0F0_F0F0_F0F0L) >>> 3;
                 if (found == 0) break;
@@ -113,7 +114,7 @@ final class FloatReader {
         return (float) (negative ? -value : value);
     }
 
-    /** The value of eight digits, first digit in the lowest byte. */
+    /** Returns the value of eight digits, with the first digit in the lowest byte. */
     private static long joined(long digits) {
         long pairs = digits * 10 + (digits >>> 8);
         return (pairs & 0x0000_00FF_0000_00FFL) * 0x000F_4240_0000_0064L

@@ -7,16 +7,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A request body as the {@link DataInput} of Jackson's parser, read through a window, so that a large body is never held as a whole.
- *
- * <p>Jackson's DataInput parser reads nothing ahead of a {@code [}. So an array of numbers is read by {@link FloatReader} straight
- * from the window, which stops in front of the {@code ]}, and Jackson goes on with what it takes for an empty array.
- *
- * <p>Behind the window's end lie {@link #SLACK} zero bytes: no digit, no blank, so that every loop over the bytes stops by itself.
+ * Presents a request body as the {@link DataInput} of Jackson's parser. The body is read through a sliding window, so a large body is never held in full.
+ * <p>Jackson's DataInput parser does not read beyond a {@code [}. {@link FloatReader} can therefore parse an array of numbers directly from the window. It stops before the {@code ]}, and Jackson continues as if the array were empty.
+ * <p>The window is followed by {@link #SLACK} zero bytes. Zero is neither a digit nor whitespace, so scanning loops need no bounds check.
  */
 final class JsonInput implements DataInput {
 
-    /** Longest number in characters; as many bytes are in the window before one is read, unless the body ends. */
+    /** The maximum length of a number in characters. Before a number is read, the window holds this many bytes, unless the body ends first. */
     static final int NUMBER_LENGTH_MAX = 1024;
 
     static final int SLACK = 8;
@@ -27,44 +24,46 @@ final class JsonInput implements DataInput {
     int position;
     int end;
 
-    /** What a parser takes on the heap while it puts a text together, per byte of the body: two chars, and the text made of them. */
+    /** The heap bytes per body byte that the parser needs while it builds a string: its char buffer, and the resulting String. */
     private static final int TEXT_FACTOR = 4;
 
-    /** Windows up to here are not counted: so many are not open. */
+    /** Windows up to this size are not charged to the budget, because their total is negligible. */
     private static final int UNCOUNTED = 8 * 1024;
 
     final RequestMemory memory;
     private final InputStream in;
     private boolean inText;
-    private long textBytes; // counted for the text that is being read
+    private long textBytes; // bytes charged for the string that is being read
     private boolean exhausted;
     private int refillFrom = -1;
     private long gone; // bytes that have left the window
     private long linesBefore; // line feeds that have left the window
-    private long columnBefore; // bytes since the last of them that have left the window
+    private long columnBefore; // bytes after the last such line feed that have left the window
 
     /**
-     * @param length of the body in bytes; -1: unknown
-     * @param memory counts what is taken on the heap
+     * Creates the input.
+     *
+     * @param length the length of the body in bytes, or -1 if unknown
+     * @param memory the memory to which heap usage is charged
      */
     JsonInput(InputStream in, long length, RequestMemory memory) {
         this.in = in;
         this.memory = memory;
-        // One byte of room more than the body has: the first read then meets its end.
+        // The window is one byte larger than the body, so that the first read detects the end.
         long window = length < 0 ? WINDOW_MAX : Math.clamp(length + 1, WINDOW_MIN, WINDOW_MAX);
         if (window > UNCOUNTED) memory.countHeap(window);
         this.bytes = new byte[(int) window + SLACK];
     }
 
-    /** Makes the bytes of the next number, and of the blanks before it, available from {@link #position}. */
+    /** Ensures that the next number and its leading whitespace are in the window, starting at {@link #position}. */
     void need() {
         while (position > refillFrom) fill();
     }
 
-    /** What {@link #peek} gives at the end of the body. */
+    /** Returned by {@link #peek} at the end of the body. */
     static final int END = Integer.MIN_VALUE;
 
-    /** The next byte that is no blank, not taken; {@link #END} at the end of the body. */
+    /** Skips whitespace and returns the next byte without consuming it, or {@link #END} at the end of the body. */
     int peek() {
         while (true) {
             int at = position;
@@ -76,12 +75,12 @@ final class JsonInput implements DataInput {
         }
     }
 
-    /** Whether the window ends here although the body goes on: what looked like the end of a number is none. */
+    /** Returns whether the window ends at this index while the body continues, so that a number ending here may be incomplete. */
     boolean cutAt(int at) {
         return at >= end && !exhausted;
     }
 
-    /** From here to {@link #endText} the parser keeps what it reads. */
+    /** Starts to charge the bytes that are read to the budget, until {@link #endText}. The parser buffers them as a string. */
     void beginText() {
         inText = true;
     }
@@ -92,12 +91,12 @@ final class JsonInput implements DataInput {
         textBytes = 0;
     }
 
-    /** Bytes of the body in front of {@link #position}. */
+    /** Returns the number of body bytes before {@link #position}. */
     long offset() {
         return gone + position;
     }
 
-    /** Where the reader stands, in serde's words. */
+    /** Returns the current line and column in the format of serde's error messages. */
     String location() {
         long line = linesBefore + 1;
         long column = columnBefore;
@@ -223,7 +222,7 @@ final class JsonInput implements DataInput {
     }
 
     private static UnsupportedOperationException notAsked() {
-        return new UnsupportedOperationException("a JSON parser reads bytes");
+        return new UnsupportedOperationException("The JSON parser is expected to read only bytes");
     }
 
     TextRefusal refusal(String reason) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A whole JSON body, for the routes where its cost does not matter. Getters refuse in the words of the original. */
+/** A fully parsed JSON body, for routes where parsing cost does not matter. The getters reject invalid values with LynseDB's messages. */
 public final class JsonObject {
 
     private final Map<String, @Nullable Object> values;
@@ -25,8 +25,10 @@ public final class JsonObject {
     }
 
     /**
-     * @param bodyBytes length of the body; -1: unknown
-     * @param memory    of the request, which counts what the values take
+     * Parses a body.
+     *
+     * @param bodyBytes the length of the body, or -1 if unknown
+     * @param memory the request's memory, to which the values are charged
      */
     public static JsonObject read(InputStream body, long bodyBytes, RequestMemory memory) {
         var json = new JsonReader(body, bodyBytes, memory);
@@ -43,19 +45,19 @@ public final class JsonObject {
         return new CollectionName(text("database_name"), text("collection_name"));
     }
 
-    /** Refuses a body without the field; its value may be anything. */
+    /** Rejects the body if the field is missing. Any value is allowed. */
     public void require(String field) {
         required(field);
     }
 
-    /** Refuses a body with any other field: a mistyped one would be ignored in silence. */
+    /** Rejects the body if it has any other field, so that a misspelled field is not silently ignored. */
     public void allowOnly(String... fields) {
         for (String given : values.keySet()) {
-            if (!List.of(fields).contains(given)) throw refused("unknown field `" + given + "`, there are `" + String.join("`, `", fields) + "`");
+            if (!List.of(fields).contains(given)) throw refused("unknown field `" + given + "`, expected one of `" + String.join("`, `", fields) + "`");
         }
     }
 
-    /** The value as it was sent; null also when absent. */
+    /** Returns the value as sent, or null if it is absent. */
     public @Nullable Object raw(String field) {
         return values.get(field);
     }
@@ -70,13 +72,13 @@ public final class JsonObject {
         return optional(field, "a string", value -> value instanceof String text ? text : null);
     }
 
-    /** null and absent stand for the default. */
+    /** Returns a boolean, or the default if the field is null or absent. */
     public boolean flag(String field, boolean byDefault) {
         Boolean given = optional(field, "a boolean", value -> value instanceof Boolean flag ? flag : null);
         return given == null ? byDefault : given;
     }
 
-    /** null and absent stand for the default. */
+    /** Returns a non-negative integer, or the default if the field is null or absent. */
     public int natural(String field, int byDefault) {
         Long given = optional(field, "usize", value -> value instanceof Long number ? number : null);
         if (given == null) return byDefault;
@@ -96,7 +98,7 @@ public final class JsonObject {
         throw wrongType(field, value, "f32");
     }
 
-    /** A required list of texts. */
+    /** Returns a required list of strings. */
     public List<String> texts(String field) {
         Object value = required(field);
         if (!(value instanceof List<?> list)) throw wrongType(field, value, "a sequence");
@@ -108,18 +110,18 @@ public final class JsonObject {
         return texts;
     }
 
-    /** A required list of ids. */
+    /** Returns a required list of ids. */
     public Ids ids(String field) {
         return idsOf(field, required(field));
     }
 
-    /** null: absent or null. */
+    /** Returns a list of ids, or null if the field is null or absent. */
     public @Nullable Ids idsOrNull(String field) {
         Object value = values.get(field);
         return value == null ? null : idsOf(field, value);
     }
 
-    @SuppressWarnings("unchecked") // JSON objects have texts for keys
+    @SuppressWarnings("unchecked") // the keys of a JSON object are strings
     public @Nullable Map<String, @Nullable Object> objectOrNull(String field) {
         return optional(field, "a map", value -> value instanceof Map<?, ?> object ? (Map<String, @Nullable Object>) object : null);
     }
@@ -135,7 +137,11 @@ public final class JsonObject {
         return Ids.of(ids);
     }
 
-    /** The id that a value is; null if it is none. @throws LynseException if it is an empty text */
+    /**
+     * Converts a value to an id. Returns null if the value is not a valid id type.
+     *
+     * @throws LynseException if the value is an empty string
+     */
     public static @Nullable RowId id(@Nullable Object value) {
         return switch (value) {
             case Long number when number >= 0 -> RowId.of(number);

@@ -13,30 +13,35 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes JSON. Floats are printed with the fewest digits that read back as the same float32; a number that
- * is not finite is null. Names of objects come in the order given.
- */
+/** Writes JSON. A float is printed with the fewest digits that parse back to the same float32, and a non-finite number as null. Object keys keep their iteration order. */
 public final class JsonOut extends AnswerBytes {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    /** A value that writes itself, so that it need not be made before. */
+    /** A value that writes itself, so that it need not be materialized first. */
     public interface Part {
         void writeTo(JsonOut out);
     }
 
-    /** All of it is kept. @param expected bytes of the answer, a guess */
+    /**
+     * Creates a writer that keeps all bytes.
+     *
+     * @param expected the estimated size in bytes
+     */
     public JsonOut(int expected) {
         super(expected, null);
     }
 
-    /** @param out where the beginning of a large answer is sent while the rest is made */
+    /**
+     * Creates a streaming writer.
+     *
+     * @param out the stream to which a large response is flushed while it is written
+     */
     public JsonOut(int expected, OutputStream out) {
         super(expected, out);
     }
 
-    /** Appends ASCII text that is JSON already. */
+    /** Appends ASCII text that is already valid JSON. */
     public JsonOut raw(String json) {
         int length = json.length();
         room(length);
@@ -74,7 +79,7 @@ public final class JsonOut extends AnswerBytes {
         return this;
     }
 
-    /** @return how many further chars were taken */
+    /** Writes a character that needs escaping or UTF-8 encoding, and returns the number of additional chars consumed. */
     private int special(String text, int at, char c) {
         room(6);
         if (c < 0x80) {
@@ -148,7 +153,7 @@ public final class JsonOut extends AnswerBytes {
         raw("]");
     }
 
-    /** The fields of {@code rows} rows as a list of objects; absent ones are empty. */
+    /** Writes the fields of {@code rows} rows as a list of objects. Absent fields are written as an empty object. */
     public JsonOut fields(FieldBlock fields, int rows) {
         raw("[");
         for (int row = 0; row < rows; row++) {
@@ -160,7 +165,11 @@ public final class JsonOut extends AnswerBytes {
         return raw("]");
     }
 
-    /** Values as {@link Fields#toMap} and our own answers hold them. @throws IllegalArgumentException for any other */
+    /**
+     * Writes a value of any type used by {@link Fields#toMap} or by responses.
+     *
+     * @throws IllegalArgumentException for any other type
+     */
     public JsonOut value(@Nullable Object value) {
         return switch (value) {
             case null -> raw("null");
@@ -188,7 +197,7 @@ public final class JsonOut extends AnswerBytes {
             }
             case Map<?, ?> object -> object(object);
             case Collection<?> values -> list(values);
-            default -> throw new IllegalArgumentException("no JSON value: " + value.getClass());
+            default -> throw new IllegalArgumentException("unsupported JSON value type: " + value.getClass());
         };
     }
 

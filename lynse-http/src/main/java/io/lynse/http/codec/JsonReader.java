@@ -27,13 +27,12 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads one JSON object, key by key, from front to back. Whatever is malformed or has another type than asked for is a
- * {@link TextRefusal} in the words of the original, with the place in the body.
+ * A streaming reader for one JSON object. Malformed input or a value of the wrong type causes a {@link TextRefusal} with LynseDB's message and the position in the body.
  *
  * <pre>{@code
  * for (String key; (key = json.nextKey()) != null; ) {
  *     switch (key) {
- *         case "k" -> k = json.natural(10);
+ *         case "k" -> k = json.nonNegativeInt(10);
  *         default -> json.skip();
  *     }
  * }
@@ -43,8 +42,8 @@ public final class JsonReader {
 
     private static final JsonFactory FACTORY = JsonFactory.builder().enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER).build();
 
-    private static final int VALUE_BYTES = 64; // of a value in a list: itself and its place there, about
-    private static final int LIST_BYTES = 256; // of an empty list or map, about
+    private static final int VALUE_BYTES = 64; // the approximate heap size of a list element, including its slot
+    private static final int LIST_BYTES = 256; // the approximate heap size of an empty list or map
     private static final int QUOTED_MAX = 200;
 
     private final JsonInput in;
@@ -55,8 +54,10 @@ public final class JsonReader {
     private String key = "";
 
     /**
-     * @param bodyBytes length of the body; -1: unknown
-     * @param memory    of the request: vectors and fields lie in it, what is taken on the heap is counted there
+     * Creates a reader.
+     *
+     * @param bodyBytes the length of the body, or -1 if unknown
+     * @param memory the request's memory, which holds vectors and fields and is charged for heap usage
      */
     public JsonReader(InputStream body, long bodyBytes, RequestMemory memory) {
         this.in = new JsonInput(body, bodyBytes, memory);
@@ -66,7 +67,7 @@ public final class JsonReader {
         this.bodyBytes = bodyBytes;
     }
 
-    /** The next key of the body's object; null behind the last. What is not read by one of the methods below must be skipped. */
+    /** Returns the next key of the object, or null after the last one. The caller must read or skip each value. */
     public @Nullable String nextKey() {
         try {
             if (!started) start();
@@ -112,7 +113,7 @@ public final class JsonReader {
         };
     }
 
-    /** A number of things; null stands for the default. */
+    /** Reads a non-negative integer. JSON null gives the default. */
     public int natural(int byDefault) {
         if (json.currentToken() == JsonToken.VALUE_NULL) return byDefault;
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) throw wrongType("usize");
@@ -121,7 +122,7 @@ public final class JsonReader {
         return (int) Math.min(value, Integer.MAX_VALUE);
     }
 
-    /** null stands for the default. */
+    /** Reads a boolean. JSON null gives the default. */
     public boolean flag(boolean byDefault) {
         return switch (json.currentToken()) {
             case VALUE_NULL -> byDefault;
@@ -131,7 +132,7 @@ public final class JsonReader {
         };
     }
 
-    /** null stands for NaN, which is how the client writes what is not finite. */
+    /** Reads a number. JSON null gives NaN, because the client writes non-finite numbers as null. */
     public double real() {
         return switch (json.currentToken()) {
             case VALUE_NULL -> Double.NaN;
@@ -140,7 +141,7 @@ public final class JsonReader {
         };
     }
 
-    /** One vector. */
+    /** Reads one vector. */
     public float[] vector() {
         if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
         var reader = new FloatReader(in, 1024);
@@ -149,7 +150,11 @@ public final class JsonReader {
         return Arrays.copyOf(reader.elements(), length);
     }
 
-    /** Vectors of one length. @param mixed what to say when they differ in it */
+    /**
+     * Reads a list of vectors of equal dimension.
+     *
+     * @param mixed the error message for vectors of different dimensions
+     */
     public Vectors vectors(String mixed) {
         if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
         var rows = new VectorRows(bodyBytes, mixed, memory);
@@ -176,7 +181,7 @@ public final class JsonReader {
         }
     }
 
-    /** Ids: integers below 2^63 or texts. */
+    /** Reads a list of ids, each an integer below 2^63 or a string. */
     public Ids ids() {
         if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
         try {
@@ -233,7 +238,7 @@ public final class JsonReader {
         return in.refusal(key + "[" + index + "]: data did not match any variant of untagged enum ExternalId");
     }
 
-    /** A list of objects, one per row; null: there is no list. */
+    /** Reads a list with one field object per row. Returns null for JSON null. */
     public @Nullable FieldRows fields() {
         if (json.currentToken() == JsonToken.VALUE_NULL) return null;
         if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
@@ -255,10 +260,14 @@ public final class JsonReader {
         return new FieldRows(rows, FieldBlock.checked(out.toBuffer(), rows));
     }
 
-    /** @param count how many rows had an object */
+    /**
+     * The fields of a request.
+     *
+     * @param count the number of objects in the list
+     */
     public record FieldRows(int count, FieldBlock block) {}
 
-    /** Any value: null, Boolean, Long, BigInteger, Double, String, List, Map; a list of numbers under the key {@code vector} as float[]. */
+    /** Reads any value as null, Boolean, Long, BigInteger, Double, String, List or Map. A list under the key {@code vector} is read as float[]. */
     @Nullable Object value() {
         try {
             if (key.equals("vector") && json.currentToken() == JsonToken.START_ARRAY) return vector();
@@ -303,7 +312,7 @@ public final class JsonReader {
         };
     }
 
-    /** The text that the parser stands at. It may be as long as the body. */
+    /** Reads the current string, which can be as long as the body. */
     private String string() {
         in.beginText();
         try {
@@ -324,13 +333,13 @@ public final class JsonReader {
                 field, "Invalid argument: " + field + " must be valid Unicode, but contains an unpaired surrogate"));
     }
 
-    /** Counts a text that stays. */
+    /** Charges a retained string to the memory budget. */
     private String kept(String text) {
         memory.countHeap(VALUE_BYTES + 2L * text.length());
         return text;
     }
 
-    /** The place behind what was read, in serde's words. */
+    /** Returns the current position in the format of serde's error messages. */
     public String location() {
         return in.location();
     }
@@ -360,7 +369,7 @@ public final class JsonReader {
         return text.length() <= QUOTED_MAX ? text : text.substring(0, QUOTED_MAX) + "...";
     }
 
-    /** A token's value is only parsed when it is asked for. */
+    /** Reads the current token's value. Jackson parses values lazily, so this can still fail. */
     private <T> T reading(Supplier<T> part) {
         try {
             return part.get();

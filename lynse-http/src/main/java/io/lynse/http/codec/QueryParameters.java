@@ -8,10 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The query string of a binary route. Parsed here and not by the servlet container, which would also take a form from the body,
- * and with the body its bytes.
- */
+/** The query string of a binary route. The servlet container's parser is not used, because it would also parse a form body and thereby consume it. */
 public final class QueryParameters {
 
     private static final int PARAMETERS_MAX = 1_000;
@@ -72,7 +69,7 @@ public final class QueryParameters {
         return values.get(field);
     }
 
-    /** A required count, at most {@link Integer#MAX_VALUE}; larger ones are cut to it. */
+    /** Returns a required non-negative integer, capped at {@link Integer#MAX_VALUE}. */
     public int natural(String field) {
         return natural(field, text(field));
     }
@@ -86,7 +83,7 @@ public final class QueryParameters {
         return (int) Math.min(number(field, value), Integer.MAX_VALUE);
     }
 
-    /** An id: 0 to 2^63-1; null: absent. */
+    /** Returns an id from 0 to 2^63-1, or null if the parameter is absent. */
     public @Nullable Long idOrNull(String field) {
         String value = values.get(field);
         return value == null ? null : (Long) number(field, value);
@@ -97,7 +94,7 @@ public final class QueryParameters {
             long number = Long.parseLong(value);
             if (number >= 0 && value.charAt(0) != '-') return number;
         } catch (NumberFormatException none) {
-            // said below
+            // reported below
         }
         throw TextRefusal.query(field + ": invalid digit found in string, or not 0 to 2^63-1: `" + value + "`");
     }
@@ -112,7 +109,7 @@ public final class QueryParameters {
         };
     }
 
-    /** A number, {@code inf} and {@code nan} included. */
+    /** Returns a number, which may be {@code inf} or {@code nan}. */
     public double real(String field, double byDefault) {
         String value = values.get(field);
         if (value == null) return byDefault;

@@ -2,7 +2,7 @@ package io.lynse.http.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** A request refused before it means anything, answered as plain text: what the original's web framework refuses itself (wire contract 2.2). */
+/** Rejects a request that cannot be parsed, with a plain-text response. It mirrors the errors that LynseDB's web framework produces itself. */
 public final class TextRefusal extends RuntimeException {
 
     private final int status;
@@ -14,17 +14,17 @@ public final class TextRefusal extends RuntimeException {
         this.text = text;
     }
 
-    /** A JSON body that is malformed, or holds the wrong type. */
+    /** Returns the rejection of a JSON body that is malformed or has a value of the wrong type. */
     public static TextRefusal json(String reason) {
         return new TextRefusal(400, "Json deserialize error: " + reason);
     }
 
-    /** A query parameter that is missing or cannot be. */
+    /** Returns the rejection of a missing or invalid query parameter. */
     public static TextRefusal query(String reason) {
         return new TextRefusal(400, "Query deserialize error: " + reason);
     }
 
-    /** Another content type than JSON on a JSON route. */
+    /** Returns the rejection of a non-JSON content type on a JSON route. */
     public static TextRefusal contentType(@Nullable String received) {
         return new TextRefusal(400, "Content type error: expected Content-Type: application/json, got "
                 + (received == null ? "no Content-Type header" : received));

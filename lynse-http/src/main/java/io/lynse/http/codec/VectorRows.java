@@ -8,7 +8,7 @@ import io.lynse.model.Vectors;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Collects rows of float32 into one buffer as they are parsed; the first row fixes the length of all. */
+/** Collects float32 vectors in one buffer as they are parsed. The first row determines the dimension. */
 final class VectorRows {
 
     private final long bodyBytes;
@@ -19,9 +19,11 @@ final class VectorRows {
     private ByteBuffer data;
 
     /**
-     * @param bodyBytes length of the whole body, to size the buffer by; -1: unknown
-     * @param mixed     what to say of rows that differ in length
-     * @param memory    where the buffer lies
+     * Creates an empty collector.
+     *
+     * @param bodyBytes the length of the whole body, used to size the buffer, or -1 if unknown
+     * @param mixed the error message for rows of different dimensions
+     * @param memory the memory in which the buffer is allocated
      */
     VectorRows(long bodyBytes, String mixed, RequestMemory memory) {
         this.memory = memory;
@@ -30,7 +32,11 @@ final class VectorRows {
         this.mixed = mixed;
     }
 
-    /** @param textBytes how much of the body the row took, at least */
+    /**
+     * Adds a row.
+     *
+     * @param textBytes a lower bound of the row's size in the body
+     */
     void add(float[] elements, int length, int textBytes) {
         if (count == 0) {
             dimension = length;
@@ -48,7 +54,7 @@ final class VectorRows {
         count++;
     }
 
-    /** Row length in elements; 0 before the first row. */
+    /** Returns the number of elements per row, or 0 before the first row. */
     int dimension() {
         return dimension;
     }
@@ -57,7 +63,7 @@ final class VectorRows {
         return new Vectors(count, dimension, ElementType.FLOAT32, data.flip());
     }
 
-    /** As many rows as the body can hold when each takes about what the first took; no more bytes than the body has, if that is a guess. */
+    /** Estimates the buffer size, assuming that all rows take about as much text as the first. A large estimate is capped at the size of the body. */
     private long expectedBytes(int textBytes, long rowBytes) {
         if (bodyBytes < 0) return 16 * rowBytes;
         long rows = Math.max(1, bodyBytes / Math.max(1, textBytes - textBytes / 32));

@@ -1,4 +1,4 @@
-/** Bodies in and out: JSON with our own reader of number arrays, and the binary formats of the wire contract, section 5. */
+/** Request and response bodies: JSON, with a fast parser for arrays of numbers, and the binary formats of docs/reference/http-api.md. */
 @NullMarked
 package io.lynse.http.codec;
 

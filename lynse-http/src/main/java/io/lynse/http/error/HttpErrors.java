@@ -16,28 +16,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers a failed request: one switch from {@link LynseError} to status, code and body (wire contract 2.2). */
+/** Writes the response to a failed request. It is the only mapping from {@link LynseError} to HTTP status, error code and body. */
 public final class HttpErrors {
 
     public static final String REQUEST_ID = "x-request-id";
 
     private static final Logger log = LoggerFactory.getLogger(HttpErrors.class);
 
-    /** Paths whose errors are the bare message as plain text. */
+    /** The paths whose errors are sent as plain text, with only the message. */
     private static final Set<String> TEXT_PATHS = Set.of("/search_binary", "/batch_search_binary", "/head_binary", "/tail_binary", "/read_blob");
 
     private static final Duration PROMOTION = Duration.ofSeconds(1);
 
     private HttpErrors() {}
 
-    /** @param retryAfter sent as whole seconds, at least 1; null: retrying as it is will not help */
+    /**
+     * The HTTP representation of an error.
+     *
+     * @param retryAfter sent in whole seconds, at least 1; null if an unchanged retry would not help
+     */
     record Answer(int status, String code, @Nullable Duration retryAfter) {
         Answer(int status, String code) {
             this(status, code, null);
         }
     }
 
-    /** The status by which HTTP tells of it. */
+    /** Returns the HTTP status for an error. */
     public static int status(LynseError error) {
         return answer(error).status();
     }
@@ -58,16 +62,16 @@ public final class HttpErrors {
             case LynseError.NotPrimary _, LynseError.StaleEpoch _ -> new Answer(503, "not_primary", PROMOTION);
             case LynseError.DeadlineExceeded _ -> new Answer(504, "deadline_exceeded");
             case LynseError.OutcomeUnknown _ -> new Answer(504, "outcome_unknown");
-            // Refused parts alone are a state to sort out; with parts in doubt the whole is in doubt.
+            // If parts were only rejected, the outcome is known and is a conflict. If any part is unknown, so is the whole request.
             case LynseError.PartialWrite partial -> new Answer(partial.unknown().isEmpty() ? 409 : 504, "partial_write");
             case LynseError.Internal _ -> new Answer(500, "internal_error");
         };
     }
 
-    /** Answers whatever a route threw. An unexpected exception is a bug, and is logged here, once. */
+    /** Writes the response for any exception from a route. An unexpected exception is a bug, and is logged here, once. */
     public static void write(HttpServletRequest request, HttpServletResponse response, Throwable failure) throws IOException {
         if (response.isCommitted()) {
-            log.atWarn().addKeyValue("path", request.getRequestURI()).setCause(failure).log("a request failed while its answer was sent");
+            log.atWarn().addKeyValue("path", request.getRequestURI()).setCause(failure).log("request failed after its response had started");
             return;
         }
         switch (failure) {
@@ -82,7 +86,7 @@ public final class HttpErrors {
             default -> {
                 log.atError().addKeyValue("request", response.getHeader(REQUEST_ID)).addKeyValue("path", request.getRequestURI())
                         .setCause(failure).log("request failed");
-                answer(request, response, new LynseError.Internal("internal error, see the log under request " + response.getHeader(REQUEST_ID)));
+                respond(request, response, new LynseError.Internal("internal error, see the log under request " + response.getHeader(REQUEST_ID)));
             }
         }
     }
@@ -91,10 +95,10 @@ public final class HttpErrors {
         if (error instanceof LynseError.Internal internal) {
             log.atError().addKeyValue("request", response.getHeader(REQUEST_ID)).addKeyValue("path", request.getRequestURI()).log(internal.message());
         }
-        answer(request, response, error);
+        respond(request, response, error);
     }
 
-    private static void answer(HttpServletRequest request, HttpServletResponse response, LynseError error) throws IOException {
+    private static void respond(HttpServletRequest request, HttpServletResponse response, LynseError error) throws IOException {
         Answer answer = answer(error);
         if (answer.status() == 401) response.setHeader("WWW-Authenticate", "Basic realm=\"LynseDB\"");
         if (answer.retryAfter() != null) response.setHeader("Retry-After", Long.toString(Math.max(1, answer.retryAfter().toSeconds())));
@@ -122,7 +126,7 @@ public final class HttpErrors {
         return new JsonOut(256).raw("{\"code\":").string(code).raw(",\"error\":").string(message);
     }
 
-    /** An unknown route, or a known one with another method: an empty 404. */
+    /** Sends an empty 404, for an unknown route or an unsupported method. */
     public static void nowhere(HttpServletResponse response) {
         response.setStatus(404);
         response.setContentLength(0);

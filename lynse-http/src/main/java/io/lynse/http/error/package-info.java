@@ -1,4 +1,4 @@
-/** The one mapping between errors and HTTP answers. */
+/** The mapping from errors to HTTP responses. */
 @NullMarked
 package io.lynse.http.error;
 

@@ -19,9 +19,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Bounds request bodies, each by the limit of its kind (413; of announced length before a byte of it is read), and gives every request
- * the {@link RequestMemory} in which body and answer are kept, within the budgets of the whole node (429).
- * Decompresses gzip bodies; limits and budgets then apply to the decompressed bytes.
+ * Enforces the size limit of JSON and binary bodies (413). A body with a Content-Length is checked before it is read. Gzip bodies are decompressed, and limits and budgets then apply to the decompressed bytes.
+ * <p>The filter also gives every request a {@link RequestMemory} for its body and response, within the node's budgets (429).
  */
 public final class BodyFilter implements Filter {
 
@@ -30,7 +29,7 @@ public final class BodyFilter implements Filter {
     private static final Set<String> BINARY = Set.of("/search_binary", "/batch_search_binary", "/add_records_binary", "/upsert_records_binary",
             "/bulk_add_binary", "/add_binary_ids", "/upsert_binary", "/write_blob");
 
-    /** A smaller body is there at once: it needs no watch over its time. */
+    /** A body up to this size arrives at once and needs no deadline. */
     private static final int SMALL = 64 * 1024;
     private static final String GZIP_NOTE = " (The limit applies to the decompressed body.)";
 
@@ -40,8 +39,10 @@ public final class BodyFilter implements Filter {
     private final Supplier<RequestMemory> memories;
 
     /**
-     * @param patience how long a large body may take to come in
-     * @param memories gives each request its own
+     * Creates the filter.
+     *
+     * @param patience how long a large body may take to arrive
+     * @param memories creates the memory for each request
      */
     public BodyFilter(long jsonMax, long binaryMax, Duration patience, Supplier<RequestMemory> memories) {
         this.jsonMax = jsonMax;
@@ -50,7 +51,7 @@ public final class BodyFilter implements Filter {
         this.memories = memories;
     }
 
-    /** What the request may keep its body and answer in; freed when it has been answered, unless somebody retains it. */
+    /** Returns the request's memory. It is freed after the response unless it is retained. */
     public static RequestMemory memory(ServletRequest request) {
         if (request.getAttribute(MEMORY) instanceof RequestMemory memory) return memory;
         throw new IllegalStateException("the request did not pass the body filter");
@@ -59,7 +60,7 @@ public final class BodyFilter implements Filter {
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
         var http = (HttpServletRequest) request;
-        // Calls between nodes are bounded as on the gRPC port: each message, and the whole by whoever takes it.
+        // Calls between nodes are limited as on the gRPC port: per message, and in total by the receiving service.
         if (http.getServletPath().equals(GrpcWeb.PATH)) {
             chain.doFilter(request, response);
             return;

@@ -9,7 +9,7 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
 import java.util.function.LongFunction;
 
-/** A request with a large body, or one of unknown length: it must stay within its limit, and come in within the time of a request. */
+/** Enforces the size limit and the deadline on a body that is large or of unknown length. */
 final class BoundedRequest extends HttpServletRequestWrapper {
 
     private final long bytesMax;
@@ -17,7 +17,11 @@ final class BoundedRequest extends HttpServletRequestWrapper {
     private final LongFunction<RuntimeException> tooLarge;
     private long read;
 
-    /** @param tooLarge what to throw after that many bytes */
+    /**
+     * Wraps a request.
+     *
+     * @param tooLarge creates the exception for a body that exceeds the limit, from the number of bytes read
+     */
     BoundedRequest(HttpServletRequest request, long bytesMax, Deadline deadline, LongFunction<RuntimeException> tooLarge) {
         super(request);
         this.bytesMax = bytesMax;
@@ -29,8 +33,8 @@ final class BoundedRequest extends HttpServletRequestWrapper {
         if (bytes <= 0) return bytes;
         read += bytes;
         if (read > bytesMax) throw tooLarge.apply(read);
-        // Memory that waits for a client's bytes is memory that others do not get.
-        if (deadline.remainingNanos() <= 0) throw new TextRefusal(408, "the body did not arrive in time: " + read + " bytes had come");
+        // A slow client holds memory that other requests cannot use.
+        if (deadline.remainingNanos() <= 0) throw new TextRefusal(408, "the body did not arrive in time: only " + read + " bytes were received");
         return bytes;
     }
 

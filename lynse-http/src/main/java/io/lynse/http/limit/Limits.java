@@ -4,19 +4,27 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
 /**
- * Counts that one request may ask for; 0 switches a limit off.
+ * The maximum counts in one request. A value of 0 disables the limit.
  *
- * @param topKMax  for {@code k}, {@code n}, {@code max_results}, {@code candidate_limit}
- * @param batchMax for vectors, queries and ids
+ * @param topKMax the limit for {@code k}, {@code n}, {@code max_results} and {@code candidate_limit}
+ * @param batchMax the limit for the number of vectors, queries and ids
  */
 public record Limits(int topKMax, int batchMax) {
 
-    /** Returns the value. @throws LynseException InvalidArgument if it is too large */
+    /**
+     * Checks a result count and returns it.
+     *
+     * @throws LynseException InvalidArgument if it is too large
+     */
     public int topK(String field, int value) {
         return checked(field, value, "max_top_k", topKMax);
     }
 
-    /** Returns the count. @throws LynseException InvalidArgument if it is too large */
+    /**
+     * Checks a batch size and returns it.
+     *
+     * @throws LynseException InvalidArgument if it is too large
+     */
     public int batch(String field, int count) {
         return checked(field, count, "max_batch_vectors", batchMax);
     }

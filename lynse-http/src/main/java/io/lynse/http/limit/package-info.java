@@ -1,4 +1,4 @@
-/** What one request, and all of them together, may ask for: k, batch sizes, body bytes. */
+/** Limits on single requests and on all requests together: k, batch sizes and body sizes. */
 @NullMarked
 package io.lynse.http.limit;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.DoubleStream;
 
-/** Counts and times requests under the original's metric names (wire contract 3), and each hot route under a name of its own. */
+/** Counts and times requests under LynseDB's metric names. Each fast-path route also has its own timer. */
 public final class HttpMeters {
 
     private static final List<String> CLASSES = List.of("2xx", "3xx", "4xx", "5xx", "other");
@@ -28,7 +28,11 @@ public final class HttpMeters {
     private final Timer duration;
     private final Map<String, Timer> hotRoutes = new HashMap<>();
 
-    /** @param hotRoutes exact paths that get timers of their own */
+    /**
+     * Registers the meters.
+     *
+     * @param hotRoutes the exact paths that get their own timers
+     */
     public HttpMeters(MeterRegistry registry, List<String> hotRoutes) {
         FunctionCounter.builder("lynsedb.http.requests", requests, LongAdder::sum).register(registry);
         FunctionCounter.builder("lynsedb.http.request.errors", errors, LongAdder::sum).register(registry);
@@ -67,11 +71,11 @@ public final class HttpMeters {
 
     private static void count(Map<String, LongAdder> counts, String name) {
         LongAdder count = counts.get(name);
-        if (count == null) throw new IllegalStateException("no such count: " + name);
+        if (count == null) throw new IllegalStateException("Unknown counter: " + name);
         count.increment();
     }
 
-    /** The quantile in seconds, as if each bucket were filled evenly; what lies above the last bucket counts as its bound. */
+    /** Estimates a quantile in seconds by linear interpolation within its bucket. Values above the last bucket count as its upper bound. */
     static double quantile(CountAtBucket[] buckets, long total, double quantile) {
         double wanted = total * quantile;
         double before = 0;

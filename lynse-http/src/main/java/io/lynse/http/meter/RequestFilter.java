@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The outermost filter: gives every answer its {@code x-request-id}, counts and times it. */
+/** The outermost filter. It adds {@code x-request-id} to every response, and counts and times every request. */
 public final class RequestFilter implements Filter {
 
     private static final Logger log = LoggerFactory.getLogger(RequestFilter.class);

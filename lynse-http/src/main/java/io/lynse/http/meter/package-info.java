@@ -1,4 +1,4 @@
-/** Request ids, and what the metrics page says of requests. */
+/** Request ids and HTTP request metrics. */
 @NullMarked
 package io.lynse.http.meter;
 

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A connection for its own sake. What a channel tells of a node may have been so some time ago; this is so now, and costs next to nothing. */
+/** Opens a TCP connection to check whether a process is listening. The probe is cheap, and its result is current, whereas a channel's state may be outdated. */
 public final class Knock {
 
     private static final Duration PATIENCE = Duration.ofMillis(200);
 
     private Knock() {}
 
-    /** Whether the machine itself says that nobody listens at the port. Blocks for 400 ms at most: a name that nobody resolves by then is no such answer. */
+    /** Returns whether the host actively refuses connections to the port. Blocks for at most 400 ms. A timeout, including a slow DNS lookup, does not count as a refusal. */
     public static boolean isRefused(String host, int port) {
         return CompletableFuture.supplyAsync(() -> refuses(host, port), Thread::startVirtualThread)
                 .completeOnTimeout(false, 2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS)

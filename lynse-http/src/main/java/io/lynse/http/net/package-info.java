@@ -1,4 +1,4 @@
-/** How a process finds out on the network whether another one is there. */
+/** Network probes that check whether another process is running. */
 @NullMarked
 package io.lynse.http.net;
 

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Collections: their life and their settings (wire contract 4.3). */
+/** The routes that create, drop, list and configure collections. */
 @Controller
 final class CollectionController {
 
-    /** The original's storage unit; clients read it, nothing else does. */
+    /** LynseDB's storage chunk size. It is only reported to clients. */
     private static final int CHUNK_SIZE = 100_000;
 
     private final Edge edge;
@@ -80,7 +80,7 @@ final class CollectionController {
         return Envelope.ofDatabase(database).with("collection_name", collection).with("exists", exists(database, collection));
     }
 
-    /** A name that cannot be is the name of nothing. */
+    /** Returns whether the collection exists. An invalid name gives false instead of an error. */
     private boolean exists(String database, String collection) {
         try {
             return catalog.collectionExists(new CollectionName(database, Names.collection(collection)));
@@ -102,7 +102,7 @@ final class CollectionController {
         return Envelope.of(name).with("config", config(catalog.describeCollection(name), catalog.integerRouting(name, deadline)));
     }
 
-    /** The key {@code integer_id_routing} makes clients speak to a cluster, so it is there or not, whatever its value. */
+    /** Builds a collection's config. Clients treat the presence of {@code integer_id_routing}, whatever its value, as the sign of a cluster. */
     private Map<String, Object> config(CollectionInfo info, IntegerRouting routing) {
         var config = new TreeMap<String, @Nullable Object>(catalog.extraConfig(info.name()));
         config.put("chunk_size", CHUNK_SIZE);
@@ -113,7 +113,7 @@ final class CollectionController {
         return nullable(config);
     }
 
-    @SuppressWarnings("NullAway") // the map is only printed, and null is a JSON value
+    @SuppressWarnings("NullAway") // the map is only serialized, and null is a valid JSON value
     private static Map<String, Object> nullable(Map<String, @Nullable Object> map) {
         return (Map<String, Object>) (Map<?, ?>) map;
     }
@@ -137,7 +137,7 @@ final class CollectionController {
             try {
                 detail.put("shape", List.of(reads.stats(info.name(), false, Reading.usual(), deadline).rows(), info.dimension()));
             } catch (LynseException failed) {
-                // One collection whose files failed keeps no other from being listed.
+                // A collection with failed files must not prevent the others from being listed.
                 if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) throw failed;
                 detail.put("unavailable", reason);
             }

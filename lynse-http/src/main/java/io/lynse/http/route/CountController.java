@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** What a collection holds: counts, field names, largest id, index (wire contract 4.3, 4.10). */
+/** The routes that describe a collection's content: counts, field names, largest id and index. */
 @Controller
 final class CountController {
 
@@ -70,7 +70,7 @@ final class CountController {
         return Envelope.of(name).with("max_id", reads.stats(name, false, reading, deadline).maxId());
     }
 
-    /** What is no id at all is the id of no row. */
+    /** Checks whether a row exists. An invalid id gives false instead of an error. */
     @PostMapping("/is_id_exists")
     Envelope hasId(JsonObject body, Reading reading, Deadline deadline) {
         CollectionName name = body.collection();

@@ -9,7 +9,7 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Databases (wire contract 4.2). */
+/** The routes that create, drop and list databases. */
 @Controller
 final class DatabaseController {
 
@@ -32,7 +32,7 @@ final class DatabaseController {
         boolean dropIfExists = body.flag("drop_if_exists", false);
         catalog.createDatabase(name, dropIfExists, deadline);
         edge.audit("create_database", name, null);
-        return Envelope.ofDatabase(body.text("database_name")); // as it was sent
+        return Envelope.ofDatabase(body.text("database_name")); // echo the untrimmed name
     }
 
     @PostMapping({"/drop_database", "/delete_database"})
@@ -40,10 +40,10 @@ final class DatabaseController {
         String name = body.database();
         catalog.dropDatabase(name, deadline);
         edge.audit("drop_database", name, null);
-        return Envelope.ofDatabase(body.text("database_name")); // as it was sent
+        return Envelope.ofDatabase(body.text("database_name")); // echo the untrimmed name
     }
 
-    /** A name that cannot be is the name of nothing. */
+    /** Checks whether a database exists. An invalid name gives false instead of an error. */
     @PostMapping("/database_exists")
     Envelope exists(JsonObject body) {
         String given = body.text("database_name");

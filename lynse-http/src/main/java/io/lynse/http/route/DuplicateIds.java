@@ -5,12 +5,12 @@ import io.lynse.model.RowId;
 import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds an id that one batch names twice. */
+/** Finds duplicate ids in a batch. */
 final class DuplicateIds {
 
     private DuplicateIds() {}
 
-    /** The first id that was named before; null if all differ. Costs one pass when the ids ascend, as they mostly do. */
+    /** Returns the first repeated id, or null if all ids are distinct. Ascending ids, the common case, need only one pass. */
     static @Nullable RowId find(Ids ids) {
         return switch (ids) {
             case Ids.Range _ -> null;
@@ -29,7 +29,7 @@ final class DuplicateIds {
         return true;
     }
 
-    /** Open addressing over a table at most half full; empty slots hold -1, which is no id. */
+    /** Uses open addressing in a table that is at most half full. Empty slots hold -1, which is not a valid id. */
     private static @Nullable RowId find(long[] values) {
         int mask = (Integer.highestOneBit(Math.max(values.length, 1)) << 2) - 1;
         long[] table = new long[mask + 1];

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Durability calls (wire contract 4.8). Every acknowledged write is durable already; what was buffered moves into segments. */
+/** The commit, flush, checkpoint and close routes. Every acknowledged write is already durable, so these only move buffered rows into segments. */
 @Controller
 final class DurabilityController {
 
@@ -24,7 +24,7 @@ final class DurabilityController {
     Envelope commit(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         maintenance.persist(name, Durability.COMMIT, deadline);
-        // Both forms in one: a node answers status and result, a coordinator the echo.
+        // Combines both LynseDB formats: a node returns status and result, and a coordinator echoes the names.
         return Envelope.of(name).with("status", "Success")
                 .with("result", new TreeMap<>(Map.of("collection_name", name.collection(), "database_name", name.database())));
     }

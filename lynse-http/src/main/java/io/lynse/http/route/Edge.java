@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every route needs.
+ * The dependencies and settings that all routes share.
  *
- * @param requestTimeout bounds a whole request
- * @param slowQuery      searches that take longer are logged; zero: none
- * @param auditing       whether changes of databases and collections are logged
+ * @param requestTimeout the time limit of a whole request
+ * @param slowQuery searches that take longer are logged; zero disables this
+ * @param auditing whether changes to databases and collections are logged
  */
 public record Edge(Limits limits, Duration requestTimeout, Duration slowQuery, boolean auditing) {
 
@@ -26,7 +26,7 @@ public record Edge(Limits limits, Duration requestTimeout, Duration slowQuery, b
         return Deadline.after(requestTimeout);
     }
 
-    /** Notes in the log that something was changed by request. */
+    /** Writes an audit log entry for a change, if auditing is enabled. */
     void audit(String action, String database, @Nullable String collection) {
         if (!auditing) return;
         log.atInfo().addKeyValue("action", action).addKeyValue("database", database).addKeyValue("collection", collection).log("audit");
@@ -36,7 +36,7 @@ public record Edge(Limits limits, Duration requestTimeout, Duration slowQuery, b
         audit(action, name.database(), name.collection());
     }
 
-    /** Runs a search, and notes in the log when it took long. */
+    /** Runs a search, and logs it if it is slow. */
     <T> T timed(String route, CollectionName name, int k, Supplier<T> search) {
         if (slowQuery.isZero()) return search.get();
         long start = System.nanoTime();

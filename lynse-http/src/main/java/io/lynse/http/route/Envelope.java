@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A successful answer: {@code {"status":"success","params":{...}}}, the params in alphabetical order, as a node sends them. */
+/** A success response: {@code {"status":"success","params":{...}}}. The params are in alphabetical order, as a LynseDB node sends them. */
 public final class Envelope {
 
     private final TreeMap<String, @Nullable Object> params = new TreeMap<>();
@@ -22,18 +22,26 @@ public final class Envelope {
         return of().with("database_name", database);
     }
 
-    /** An answer that echoes which collection it is about. */
+    /** Returns a response that echoes the database and collection names. */
     public static Envelope of(CollectionName name) {
         return ofDatabase(name.database()).with("collection_name", name.collection());
     }
 
-    /** @param value of a type that {@link JsonOut#value} writes */
+    /**
+     * Adds a param.
+     *
+     * @param value a value that {@link JsonOut#value} can write
+     */
     public Envelope with(String name, @Nullable Object value) {
         params.put(name, value);
         return this;
     }
 
-    /** @param expected bytes of the answer, a guess */
+    /**
+     * Sends this response.
+     *
+     * @param expected the estimated size in bytes
+     */
     void send(HttpServletResponse response, int expected) throws IOException {
         HotServlet.jsonOut(response, expected).raw("{\"status\":\"success\",\"params\":").object(params).raw("}").finish(response);
     }

@@ -17,7 +17,7 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.NoHandlerFoundException;
 import org.springframework.web.servlet.resource.NoResourceFoundException;
 
-/** Hands what a controller threw to {@link HttpErrors}, as the servlets do; and answers an unknown route or method by an empty 404, never a 405. */
+/** Passes controller exceptions to {@link HttpErrors}, as the servlets do. An unknown route or method gets an empty 404, never a 405. */
 final class Failures implements HandlerExceptionResolver, Ordered {
 
     @Override
@@ -36,7 +36,7 @@ final class Failures implements HandlerExceptionResolver, Ordered {
                 default -> HttpErrors.write(request, response, failure);
             }
         } catch (IOException gone) {
-            throw new UncheckedIOException(gone); // nobody is left to be answered
+            throw new UncheckedIOException(gone); // the client has disconnected
         }
         return new ModelAndView();
     }

@@ -15,7 +15,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A route on one exact path, beside the dispatcher: about 30 us of CPU per request cheaper than a controller. */
+/** A servlet for one exact path that bypasses Spring's dispatcher. This saves about 30 us of CPU per request compared to a controller. */
 abstract class HotServlet extends HttpServlet {
 
     private final transient Edge edge;
@@ -28,7 +28,7 @@ abstract class HotServlet extends HttpServlet {
         return edge;
     }
 
-    /** Reads the request, does the work and sends the answer; whatever it throws becomes the answer instead. */
+    /** Handles the request and sends the response. An exception is converted to an error response. */
     abstract void answer(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException;
 
     @Override
@@ -63,13 +63,21 @@ abstract class HotServlet extends HttpServlet {
         return new QueryParameters(request.getQueryString());
     }
 
-    /** The beginning of a JSON answer. @param expected bytes, a guess */
+    /**
+     * Starts a JSON response.
+     *
+     * @param expected the estimated size in bytes
+     */
     static JsonOut jsonOut(HttpServletResponse response, int expected) throws IOException {
         response.setContentType(JSON);
         return new JsonOut(expected, response.getOutputStream());
     }
 
-    /** The beginning of a binary answer. @param expected bytes, a guess */
+    /**
+     * Starts a binary response.
+     *
+     * @param expected the estimated size in bytes
+     */
     static BinaryOut binaryOut(HttpServletResponse response, int expected) throws IOException {
         response.setContentType("application/octet-stream");
         return new BinaryOut(expected, response.getOutputStream());

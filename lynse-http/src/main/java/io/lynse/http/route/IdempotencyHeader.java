@@ -5,17 +5,21 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Enumeration;
 import org.jspecify.annotations.Nullable;
 
-/** The header {@code Idempotency-Key} of a write. Every other route does the same when it comes twice, and does not look at it. */
+/** Reads the {@code Idempotency-Key} header of a write. All other routes are idempotent and ignore it. */
 final class IdempotencyHeader {
 
     private IdempotencyHeader() {}
 
-    /** @return null if there is none. @throws io.lynse.error.LynseException InvalidArgument naming the header */
+    /**
+     * Returns the request's key, or null if it has none.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if the header is invalid or repeated
+     */
     static @Nullable IdempotencyKey key(HttpServletRequest request) {
         Enumeration<String> values = request.getHeaders(IdempotencyKey.HEADER);
         if (!values.hasMoreElements()) return null;
         var key = new IdempotencyKey(values.nextElement().strip());
-        if (values.hasMoreElements()) throw Edge.invalid(IdempotencyKey.HEADER, "Idempotency-Key: the header comes more than once");
+        if (values.hasMoreElements()) throw Edge.invalid(IdempotencyKey.HEADER, "Idempotency-Key: the header appears more than once");
         return key;
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Indexes (wire contract 4.9). */
+/** The routes that build and remove indexes. */
 @Controller
 final class IndexController {
 
@@ -40,7 +40,7 @@ final class IndexController {
         return Envelope.of(name).with("index_mode", text).with("n_clusters", body.raw("n_clusters")).with("params", body.raw("params"));
     }
 
-    /** The client repeats the number of clusters beside the parameters, for older servers. */
+    /** Returns the index parameters by name. For older servers, the client also sends {@code n_clusters} outside {@code params}. */
     private static Map<String, @Nullable Object> given(JsonObject body) {
         var given = new HashMap<String, @Nullable Object>();
         int clusters = body.natural("n_clusters", 0);

@@ -19,9 +19,8 @@ import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
- * How controllers take and give: a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, the request's {@link RequestMemory} or
- * {@link IdempotencyKey}, or its {@link Reading} (behind the body, which may hold it) as argument, an {@link Envelope}
- * as answer. So all routes, hot or not, read with one parser, print with one printer and refuse in the same words.
+ * Resolves controller arguments and writes controller results. All routes, including the fast-path servlets, therefore share one parser, one writer and the same error messages.
+ * <p>A controller can take a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, {@link RequestMemory}, {@link IdempotencyKey} or {@link Reading}, and returns an {@link Envelope}. The read context must be declared after the body, which may contain its options.
  */
 final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethodReturnValueHandler {
 
@@ -52,7 +51,7 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
         return kept(request, JsonObject.read(request.getInputStream(), request.getContentLengthLong(), BodyFilter.memory(request)));
     }
 
-    /** For the arguments behind this one, and for the answer. */
+    /** Stores an argument in the request, for later arguments and for the response. */
     private static <T> T kept(HttpServletRequest request, T argument) {
         request.setAttribute(argument.getClass().getName(), argument);
         return argument;
@@ -65,7 +64,7 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
 
     @Override
     public void handleReturnValue(@Nullable Object value, MethodParameter type, ModelAndViewContainer model, NativeWebRequest web) throws IOException {
-        if (!(value instanceof Envelope answer)) throw new IllegalStateException(type.getMethod() + " answered nothing");
+        if (!(value instanceof Envelope answer)) throw new IllegalStateException(type.getMethod() + " did not return an Envelope");
         model.setRequestHandled(true);
         HttpServletResponse response = web.getNativeResponse(HttpServletResponse.class);
         if (response == null) throw new IllegalStateException("no servlet response");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Soft deletion (wire contract 4.7, 7.3). */
+/** The routes for soft deletion: delete, restore, list deleted ids, and compact. */
 @Controller
 final class MarkController {
 
@@ -48,7 +48,7 @@ final class MarkController {
         CollectionName name = body.collection();
         Ids ids = body.ids("ids");
         edge.limits().batch("ids", ids.size());
-        if (ids.size() == 0) catalog.describeCollection(name); // nothing to mark, yet the collection must be there
+        if (ids.size() == 0) catalog.describeCollection(name); // an empty request still fails if the collection does not exist
         else writes.setDeleted(name, ids, deleted, key, deadline);
         return Envelope.of(name).with("status", "ok");
     }

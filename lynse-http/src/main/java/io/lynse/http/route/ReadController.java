@@ -25,7 +25,7 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Reads of stored rows, tombstoned ones included (wire contract 4.6). */
+/** The routes that read stored rows, including rows with a tombstone. */
 @Controller
 final class ReadController {
 
@@ -63,7 +63,7 @@ final class ReadController {
         return new RowSelection.ById(ids);
     }
 
-    /** Fields with the public id under {@code id}, which hides a field of that name. */
+    /** Writes each row's fields, with the row id under {@code id}. The id replaces any field of that name. */
     private static void records(Rows rows, JsonOut out) {
         out.raw("[");
         for (int row = 0; row < rows.size(); row++) {
@@ -76,7 +76,7 @@ final class ReadController {
         out.raw("]");
     }
 
-    /** Vectors, ids and fields, all of one length. */
+    /** Returns the vectors, ids and fields as three lists of equal length. */
     private static List<Object> triple(Rows rows) {
         return List.of(rows.vectors(), rows.ids(), (JsonOut.Part) out -> out.fields(rows.fields(), rows.size()));
     }
@@ -89,7 +89,7 @@ final class ReadController {
         return Envelope.of(name).with("item", triple(readRows(name, selection, true, true, memory, reading, deadline)));
     }
 
-    /** One id, or a list of them. */
+    /** Parses {@code id}, which is one id or a list of ids. */
     private Ids namedIds(JsonObject body) {
         Object given = body.raw("id");
         if (given instanceof List<?>) {

@@ -12,16 +12,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How fresh an answer must be and who may give it: {@code consistency} and {@code read_from}, as query parameters of any read, or as fields of
- * its JSON body. What nobody confirmed is told in a header.
- */
+/** Parses the read options {@code consistency} and {@code read_from} from the query string or the JSON body, and marks unconfirmed responses with a header. */
 final class ReadOptions {
 
     static final String CONSISTENCY = "consistency";
     static final String READ_FROM = "read_from";
 
-    /** Why the answer may lack what was acknowledged. Absent: it does not. */
+    /** The header that says why a response may lack acknowledged writes. It is absent from confirmed responses. */
     static final String UNCONFIRMED = "X-Lynse-Unconfirmed";
 
     private ReadOptions() {}
@@ -31,19 +28,25 @@ final class ReadOptions {
         return body == null ? of(parameters, null, null) : of(parameters, body.textOrNull(CONSISTENCY), body.textOrNull(READ_FROM));
     }
 
-    /** @param consistency field of the body; null: none. {@code from} likewise. @throws io.lynse.error.LynseException InvalidArgument naming the field */
+    /**
+     * Combines the options from the query string and the body.
+     *
+     * @param consistency the body's {@code consistency} field, or null
+     * @param from the body's {@code read_from} field, or null
+     * @throws io.lynse.error.LynseException InvalidArgument if an option is invalid or has conflicting values
+     */
     static Reading of(QueryParameters parameters, @Nullable String consistency, @Nullable String from) {
         return new Reading(
                 chosen(CONSISTENCY, Consistency.values(), parameters.textOrNull(CONSISTENCY), consistency),
                 chosen(READ_FROM, From.values(), parameters.textOrNull(READ_FROM), from));
     }
 
-    /** Before the answer begins. */
+    /** Sets the header if the read is unconfirmed. Must be called before the response starts. */
     static void tell(Reading reading, HttpServletResponse response) {
         reading.unconfirmed().ifPresent(why -> response.setHeader(UNCONFIRMED, why));
     }
 
-    /** The first value stands for what is not given. */
+    /** Parses one option. The first enum constant is the default. */
     private static <E extends Enum<E>> E chosen(String field, E[] values, @Nullable String inQuery, @Nullable String inBody) {
         if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
             throw Edge.invalid(field, "Invalid argument: " + field + " is '" + inQuery + "' in the query and '" + inBody + "' in the body");

@@ -6,12 +6,16 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Hits;
 import io.lynse.model.IndexMode;
 
-/** The original's {@code approx} search: true scores rounded to the nearest multiple of {@code eps}, for flat search of the dense metrics alone. */
+/** Implements LynseDB's {@code approx} search: exact scores are rounded to the nearest multiple of {@code eps}. It applies only to flat search with a dense metric. */
 final class Rounding {
 
     private Rounding() {}
 
-    /** @param eps 0: not asked for */
+    /**
+     * Rounds the scores if rounding applies to the collection.
+     *
+     * @param eps the rounding step, or 0 for no rounding
+     */
     static Hits apply(CatalogOperations catalog, CollectionName name, Hits hits, double eps) {
         return eps == 0 || !applies(catalog.describeCollection(name)) ? hits : new Hits(hits.ids(), rounded(hits.scores(), eps), hits.fields());
     }

@@ -22,7 +22,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 @Import(UnbuiltController.class)
 public class Routes {
 
-    /** Exact paths of the hot routes. */
+    /** The exact paths of the fast-path routes. */
     public static final List<String> HOT = List.of("/search", "/search_binary", "/batch_search", "/batch_search_binary", "/add", "/upsert",
             "/add_records_binary", "/upsert_records_binary", "/add_binary_ids", "/upsert_binary", "/bulk_add_binary");
 
@@ -70,7 +70,7 @@ public class Routes {
     ServletContextInitializer hotServlets(Edge edge, Backend backend) {
         Map<String, HttpServlet> servlets = new LinkedHashMap<>(new SearchServlets(backend.catalog(), backend.search()).all(edge));
         servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(edge));
-        if (!servlets.keySet().equals(java.util.Set.copyOf(HOT))) throw new IllegalStateException("hot routes and servlets differ");
+        if (!servlets.keySet().equals(java.util.Set.copyOf(HOT))) throw new IllegalStateException("FAST_PATHS does not match the registered servlets");
         return context -> servlets.forEach((path, servlet) -> context.addServlet(path, servlet).addMapping(path));
     }
 

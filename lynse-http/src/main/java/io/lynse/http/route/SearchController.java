@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** The searches that are not hot: by threshold, and with a report on how it went (wire contract 4.5, 7.12). */
+/** The search routes outside the fast path: range search and profiled search. */
 @Controller
 final class SearchController {
 
@@ -83,7 +83,7 @@ final class SearchController {
         return Envelope.of(name).with("items", items).with("profile", profile);
     }
 
-    /** @return rows that the filter selects; null: too many for their ids to be counted here */
+    /** Returns the number of rows that match the filter, or null if their ids exceed the memory budget. */
     private @Nullable Integer count(CollectionName name, Condition where, RequestMemory memory, Reading reading, Deadline deadline) {
         try {
             return reads.read(name, new RowSelection.Where(where), false, false, memory, reading, deadline).size();
@@ -94,10 +94,9 @@ final class SearchController {
     }
 
     /**
-     * The original's words: {@code ann_index} for a walk of a graph, {@code flat_mmap} for an exact scan of the live rows, which every other
-     * mode is as yet. How many rows a walk looks at nobody counts.
+     * Builds the profile with LynseDB's terms: {@code ann_index} for a graph search, and {@code flat_mmap} for an exact scan of the live rows, which all other modes currently use. The rows visited by a graph search are not counted.
      *
-     * @param matches rows that the filter selects, deleted ones included; null: there is none, or nobody counted them
+     * @param matches the number of rows that match the filter, including deleted rows; null if there is no filter or they were not counted
      */
     private static TreeMap<String, @Nullable Object> profile(CollectionStats stats, Hits hits, boolean filtered, @Nullable Integer matches) {
         var profile = new TreeMap<String, @Nullable Object>();

@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One vector search, however it was sent (wire contract 4.5).
+ * One vector search, parsed from a JSON or binary request.
  *
- * @param rounding distance that scores are rounded to a multiple of; 0: not
+ * @param rounding the step to which scores are rounded, or 0 for no rounding
  */
 record SearchRequest(CollectionName name, Query query, double rounding, Reading reading) {
 
@@ -69,7 +69,7 @@ record SearchRequest(CollectionName name, Query query, double rounding, Reading 
         return new SearchRequest(name, new Query(vector, options), rounding, ReadOptions.of(parameters, null, null));
     }
 
-    /** What single and batch search have in common. */
+    /** Parses the options that single and batch searches share. */
     static Query.Options options(QueryParameters parameters, Limits limits) {
         return new Query.Options(limits.topK("k", parameters.natural("k", K_DEFAULT)),
                 parameters.flag("return_fields", false), parameters.natural("nprobe", BEAM_DEFAULT)).where(condition(parameters.textOrNull("where")));
@@ -79,7 +79,7 @@ record SearchRequest(CollectionName name, Query query, double rounding, Reading 
         return where == null ? null : new Condition(where);
     }
 
-    /** No field but the main vector exists yet. */
+    /** Rejects any vector field except the default one. Named vector fields are not supported yet. */
     static void refuseField(@Nullable String field) {
         if (field == null || field.equals("default")) return;
         throw Edge.invalid("vector_field", "Invalid argument: vector field '" + field + "' does not exist (not supported yet: named vector fields)");

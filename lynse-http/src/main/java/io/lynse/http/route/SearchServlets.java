@@ -24,7 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Map;
 
-/** Vector search, one query or many, JSON or binary (wire contract 4.5, 5.2, 5.3). */
+/** The fast-path routes for single and batch vector search, in JSON and binary form. */
 final class SearchServlets {
 
     private static final String MIXED = "all batch query vectors must have the same dimension";
@@ -163,7 +163,7 @@ final class SearchServlets {
     private BatchSearchResult run(Edge edge, String route, CollectionName name, Vectors queries, Query.Options options,
             HttpServletRequest request, Reading reading, Deadline deadline) {
         if (queries.count() == 0) {
-            catalog.describeCollection(name); // a collection that is not there is an error even so
+            catalog.describeCollection(name); // an empty batch still fails if the collection does not exist
             return new BatchSearchResult(new ArrayList<>(), false);
         }
         return edge.timed(route, name, options.k(),

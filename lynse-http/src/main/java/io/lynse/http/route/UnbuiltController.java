@@ -9,7 +9,7 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Documented endpoints whose feature is not built yet: a 400 that names it. Each leaves this list when it is. */
+/** The documented routes whose feature is not implemented yet. Each returns a 400 that names the feature. */
 @Controller
 final class UnbuiltController {
 

@@ -20,7 +20,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
 
-/** Writes of rows, JSON or binary (wire contract 4.4, 5.4). */
+/** The fast-path routes that write rows, in JSON and binary form. */
 final class WriteServlets {
 
     private final CatalogOperations catalog;
@@ -83,7 +83,11 @@ final class WriteServlets {
         private final WriteKind kind;
         private final boolean alwaysIds;
 
-        /** @param alwaysIds whether the route has no {@code return_ids} */
+        /**
+         * Creates the servlet.
+         *
+         * @param alwaysIds whether the route always returns ids and ignores {@code return_ids}
+         */
         Records(Edge edge, WriteKind kind, boolean alwaysIds) {
             super(edge);
             this.kind = kind;
@@ -120,7 +124,7 @@ final class WriteServlets {
             Vectors vectors = BinaryBody.vectors(binary(request), "n_vectors", count, dimension, BinaryBody.encoding(parameters));
             Ids written;
             if (count == 0) {
-                catalog.describeCollection(name); // nothing to write, yet the collection must be there
+                catalog.describeCollection(name); // an empty request still fails if the collection does not exist
                 written = Ids.NONE;
             } else {
                 requireComponents(vectors);

@@ -1,4 +1,4 @@
-/** The endpoints: hot ones as servlets on exact paths, all others as controllers, one per subject. */
+/** The HTTP routes. Fast-path routes are servlets on exact paths. All others are controllers, one per subject. */
 @NullMarked
 package io.lynse.http.route;
 

@@ -16,16 +16,13 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleRegistry;
 import org.springframework.boot.ssl.pem.PemContent;
 
-/**
- * The certificate that this process shows at its ports, and whose certificates it believes at those of other nodes. The files are read once: a
- * renewed certificate counts from the next start.
- */
+/** The TLS configuration of this process: its own certificate, and the CA certificates with which it verifies other nodes. The files are read once, so a renewed certificate takes effect at the next start. */
 public final class Tls {
 
-    /** Shows no certificate, and believes those that Java does. */
+    /** No certificate of its own. Peers are verified with the JVM trust store. */
     public static final Tls NONE = new Tls(null, false);
 
-    /** The name by which the web server finds it. */
+    /** The name of the SSL bundle that the web server uses. */
     public static final String BUNDLE = "node";
 
     private final @Nullable SslBundle bundle;
@@ -36,7 +33,11 @@ public final class Tls {
         this.certified = certified;
     }
 
-    /** @throws IllegalArgumentException saying what is wrong with the files */
+    /**
+     * Loads the PEM files.
+     *
+     * @throws IllegalArgumentException if the files are unreadable, malformed or do not match
+     */
     public static Tls of(TlsSettings files) {
         if (files.certificate() == null && files.authority() == null) return NONE;
         var pem = new PemSslBundleProperties();
@@ -46,13 +47,13 @@ public final class Tls {
             pem.getKeystore().setVerifyKeys(files.certificate() != null);
             pem.getTruststore().setCertificate(pemText(files.authority()));
             SslBundle bundle = PropertiesSslBundle.get(pem);
-            bundle.createSslContext(); // reads what is read later otherwise
+            bundle.createSslContext(); // fail now instead of on first use
             return new Tls(bundle, files.certificate() != null);
         } catch (RuntimeException unusable) {
             Throwable deepest = unusable;
             while (deepest.getCause() != null) deepest = deepest.getCause();
             String more = deepest == unusable ? "" : " (" + deepest.getMessage() + ")";
-            throw new IllegalArgumentException("--tls-certificate, --tls-private-key and --tls-authority need readable PEM files that fit: " + unusable.getMessage() + more, unusable);
+            throw new IllegalArgumentException("--tls-certificate, --tls-private-key and --tls-authority must be readable, matching PEM files: " + unusable.getMessage() + more, unusable);
         }
     }
 
@@ -71,33 +72,33 @@ public final class Tls {
         return text;
     }
 
-    /** Whether this process shows a certificate. Then all nodes of its cluster do. */
+    /** Returns whether this process has a certificate. If it does, all nodes of the cluster must have one. */
     public boolean certified() {
         return certified;
     }
 
-    /** What this process's gRPC port shows. */
+    /** Returns the credentials for this process's gRPC port. */
     public ServerCredentials server() {
         if (bundle == null || !certified) return InsecureServerCredentials.create();
         return TlsServerCredentials.newBuilder().keyManager(bundle.getManagers().getKeyManagers()).build();
     }
 
-    /** For the gRPC ports of nodes that show a certificate. */
+    /** Returns the credentials for connecting to the gRPC port of a node that uses TLS. */
     public ChannelCredentials client() {
         if (bundle == null) return TlsChannelCredentials.create();
         return TlsChannelCredentials.newBuilder().trustManager(bundle.getManagers().getTrustManagers()).build();
     }
 
-    /** For their HTTP ports. */
+    /** Returns the context for connecting to the HTTP port of a node that uses TLS. */
     public SSLContext context() {
         try {
             return bundle == null ? SSLContext.getDefault() : bundle.createSslContext();
         } catch (NoSuchAlgorithmException none) {
-            throw new IllegalStateException("this Java speaks no TLS", none);
+            throw new IllegalStateException("This JVM has no default TLS context", none);
         }
     }
 
-    /** Gives the web server what it shows. */
+    /** Registers the certificate with the web server. */
     public void register(SslBundleRegistry registry) {
         if (bundle != null) registry.registerBundle(BUNDLE, bundle);
     }

@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Files in PEM.
+ * The paths of the PEM files for TLS.
  *
- * @param certificate this process's own, then those between it and its authority; null: it speaks plain HTTP and gRPC
- * @param privateKey  of that certificate, not encrypted
- * @param authority   who signs the certificates of the cluster's nodes; null: whom Java believes
+ * @param certificate this process's certificate, followed by any intermediate certificates; null for plaintext HTTP and gRPC
+ * @param privateKey the unencrypted private key of that certificate
+ * @param authority the CA certificate used to verify other nodes; null for the JVM trust store
  */
 @ConfigurationProperties("lynse.tls")
 public record TlsSettings(@Nullable Path certificate, @Nullable Path privateKey, @Nullable Path authority) {
 
     public TlsSettings {
-        if ((certificate == null) != (privateKey == null)) throw new IllegalArgumentException("--tls-certificate and --tls-private-key need each other");
+        if ((certificate == null) != (privateKey == null)) throw new IllegalArgumentException("--tls-certificate and --tls-private-key must be set together");
     }
 }

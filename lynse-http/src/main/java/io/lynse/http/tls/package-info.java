@@ -1,4 +1,4 @@
-/** Certificates: what a process shows, and whose it believes. */
+/** TLS configuration: a process's own certificate, and the CA certificates that it trusts. */
 @NullMarked
 package io.lynse.http.tls;
 

@@ -27,7 +27,7 @@ class HttpApiSettingsTest {
         assertThat(settings.maxCollectionVectorBytes()).isEqualTo(1L << 40);
         assertThat(settings.auditLog()).isTrue();
         assertThat(settings.requestHeapBytes()).isEqualTo(Runtime.getRuntime().maxMemory() / 4);
-        assertThat(settings.requestMemoryBytes()).as("a quarter of what the machine has").isGreaterThan(64L << 20).isLessThan(1L << 44);
+        assertThat(settings.requestMemoryBytes()).as("a quarter of the machine's memory").isGreaterThan(64L << 20).isLessThan(1L << 44);
     }
 
     @Test

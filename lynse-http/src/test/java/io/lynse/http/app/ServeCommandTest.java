@@ -72,7 +72,7 @@ class ServeCommandTest {
         assertThat(properties).doesNotContainKey("lynse.http.api-key");
     }
 
-    /** Of a node that is back, others would hear 10 s later than they could. */
+    /** With the JDK's default, other nodes would find a restarted node up to 10 s later. */
     @Test
     void believesForASecondThatANameIsUnknown() {
         run(List.of(), Map.of());
@@ -209,8 +209,8 @@ class ServeCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"--nope | Unknown option: '--nope'", "--port=x | '--port'", "--port=70000 | --port must be 0 to 65535: 70000",
         "--port | Missing required parameter", "--max-top-k=-1 | --max-top-k must be at least 0: -1", "--role=both | --role must be single or coordinator: both",
-        "--request-timeout-secs=0 | --request-timeout-secs must be above 0", "--log-level=loud | --log-level must be", "--tls-private-key=key.pem | --tls-certificate and --tls-private-key need each other",
-        "--tls-authority=none.pem | --tls-authority need readable PEM files", "stray | Unmatched argument"})
+        "--request-timeout-secs=0 | --request-timeout-secs must be above 0", "--log-level=loud | --log-level must be", "--tls-private-key=key.pem | --tls-certificate and --tls-private-key must be set together",
+        "--tls-authority=none.pem | --tls-authority must be readable, matching PEM files", "stray | Unmatched argument"})
     void refusesAWrongFlagInOneLine(String arg, String reason) {
         Run run = run(List.of(arg), Map.of());
         assertThat(run.code()).isEqualTo(2);

@@ -20,7 +20,7 @@ class ApiKeysTest {
     @Test
     void isOpenWithoutAKeyAndThenHasNoOthers() {
         assertThat(ApiKeys.of("").letIn(null)).isTrue();
-        assertThatThrownBy(() -> new ApiKeys(null, List.of("new"))).hasMessageContaining("only where there is an own one").hasMessageNotContaining("new");
+        assertThatThrownBy(() -> new ApiKeys(null, List.of("new"))).hasMessageContaining("require an API key").hasMessageNotContaining("new");
     }
 
     @Test

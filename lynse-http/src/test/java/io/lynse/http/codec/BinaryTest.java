@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The binary formats, byte by byte, against the worked examples of the wire contract, section 5. */
+/** Checks the binary formats byte by byte against the examples of the API contract. */
 class BinaryTest {
 
     private static final String VECTORS = "0000803F 00000040 00004040 00008040"; // 1, 2, 3, 4
-    /** The example of 5.6: {@code {"a": 1, "b": [null, -2]}} and an absent record. */
+    /** The LDBF1 example: {@code {"a": 1, "b": [null, -2]}} and an absent record. */
     private static final String FIELDS = """
             4C44424631 02000000 01 02000000
             01000000 61 04 0100000000000000

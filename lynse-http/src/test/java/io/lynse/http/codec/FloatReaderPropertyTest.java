@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every number is read bit for bit as {@link Float#parseFloat} reads it, the hard ones above all. Seed: {@value #SEED}, or {@code -Dseed=}. */
+/** Checks that every number, especially near rounding boundaries, is parsed bit for bit like {@link Float#parseFloat}. The seed is {@value #SEED} unless {@code -Dseed=} is set. */
 class FloatReaderPropertyTest {
 
     private static final long SEED = 20_261_124;
@@ -39,7 +39,7 @@ class FloatReaderPropertyTest {
         }
     }
 
-    /** Numbers that round to a finite float, a third of them at or beside the middle of two floats. */
+    /** Returns a number that rounds to a finite float. About a third are at or near the midpoint of two floats. */
     private static String number(Random random, int round) {
         while (true) {
             float f = Float.intBitsToFloat(random.nextInt());
@@ -55,7 +55,7 @@ class FloatReaderPropertyTest {
                 case 6 -> random.nextLong() + (random.nextBoolean() ? "e" + (random.nextInt(80) - 60) : "." + random.nextInt(1 << 30));
                 case 7 -> Double.toString(Math.nextAfter(middle, random.nextBoolean() ? 9e99 : -9e99));
                 case 8 -> Long.toString((1L << 24 | random.nextInt(1 << 24)) << random.nextInt(20)) + (random.nextBoolean() ? "" : ".0");
-                // Middles of floats below 1 with as few digits as they have: the fast path must see that it may not decide.
+                // Exact midpoints of floats below 1, in their shortest form. The fast path must detect that it cannot round them.
                 case 9 -> new BigDecimal(((1 << 24) + 2 * random.nextInt(1 << 22) + 1) / (double) (1L << 25 + random.nextInt(8))).toPlainString();
                 case 10 -> Double.toString(random.nextGaussian() / 20);
                 default -> "-0.0" + "0".repeat(random.nextInt(30)) + random.nextInt(1 << 20);

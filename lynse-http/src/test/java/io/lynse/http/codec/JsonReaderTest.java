@@ -117,7 +117,7 @@ class JsonReaderTest {
             arguments("{\"k\":\"3\"}", "invalid type: string \"3\", expected usize"));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("REFUSED")
+    @FieldSource("REJECTED")
     void refuses(String body, String reason) {
         assertThatThrownBy(() -> Write.read(body)).isInstanceOfSatisfying(TextRefusal.class, refusal -> {
             assertThat(refusal.status()).isEqualTo(400);
@@ -141,7 +141,7 @@ class JsonReaderTest {
         assertThatThrownBy(() -> Write.read("{\"ids\":[\"\"]}")).isInstanceOf(LynseException.class).hasMessageContaining("string IDs cannot be empty");
     }
 
-    /** What the write routes read, as they read it. */
+    /** Parses a request in the same way as the write routes. */
     private record Write(Map<String, String> texts, Vectors vectors, Ids ids, JsonReader.FieldRows fields) {
         static Write read(String body) {
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -168,7 +168,7 @@ class JsonReaderTest {
         }
     }
 
-    /** Gives at most so many bytes at a time, as a network does. */
+    /** Returns at most the given number of bytes per read, as a network would. */
     private static final class InPieces extends FilterInputStream {
         private final int piece;
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A stopping server answers the requests on its open connections and tells the clients to disconnect. */
+/** Tests that a stopping server completes the requests on its open connections and asks clients to disconnect. */
 class DrainIT {
 
     private static final String BODY = "{\"database_name\":\"d\"}";

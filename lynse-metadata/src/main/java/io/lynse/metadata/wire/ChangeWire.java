@@ -10,7 +10,7 @@ import io.lynse.wire.v1.MetadataChange;
 import io.lynse.wire.v1.MetadataChanges;
 import java.util.List;
 
-/** {@link MetadataRecord}. Whatever reads a message throws IllegalArgumentException when it says what no record can say. */
+/** Converts {@link MetadataRecord} to and from protobuf. Decoding throws IllegalArgumentException for a malformed message. */
 public final class ChangeWire {
 
     private ChangeWire() {}
@@ -105,7 +105,7 @@ public final class ChangeWire {
             case LEASE_CHANGED -> new MetadataRecord.LeaseChanged(ImageWire.lease(message.getLeaseChanged()));
             case COORDINATOR_ANNOUNCED -> new MetadataRecord.CoordinatorAnnounced(ImageWire.coordinator(message.getCoordinatorAnnounced()));
             case COORDINATOR_RETIRED -> new MetadataRecord.CoordinatorRetired(ImageWire.holder(message.getCoordinatorRetired()));
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a change of a newer version, unknown here");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("unknown metadata change type; the sender may run a newer version");
         };
     }
 }

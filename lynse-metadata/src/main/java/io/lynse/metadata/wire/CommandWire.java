@@ -13,7 +13,7 @@ import io.lynse.model.ShardGroupId;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.MetadataCommand;
 
-/** {@link Command}. Whatever reads a message throws IllegalArgumentException when it says what no command can say. */
+/** Converts {@link Command} to and from protobuf. Decoding throws IllegalArgumentException for a malformed message. */
 public final class CommandWire {
 
     private CommandWire() {}
@@ -67,7 +67,7 @@ public final class CommandWire {
             case Command.AnnounceCoordinator(var process, var uri) -> out.getAnnounceCoordinatorBuilder().setProcess(ImageWire.holder(process)).setUri(uri);
             case Command.RetireCoordinator(var process, long announcements) ->
                 out.getRetireCoordinatorBuilder().setProcess(ImageWire.holder(process)).setAnnouncements(announcements);
-            case Command.Led _ -> throw new IllegalArgumentException("a command is led once");
+            case Command.Led _ -> throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
         }
         return out;
     }
@@ -119,7 +119,7 @@ public final class CommandWire {
                 new Command.AnnounceCoordinator(ImageWire.holder(message.getAnnounceCoordinator().getProcess()), message.getAnnounceCoordinator().getUri());
             case RETIRE_COORDINATOR ->
                 new Command.RetireCoordinator(ImageWire.holder(message.getRetireCoordinator().getProcess()), message.getRetireCoordinator().getAnnouncements());
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a command of a newer version, unknown here");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("unknown metadata command type; the sender may run a newer version");
         };
     }
 

@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** {@link ClusterImage} and its parts. Whatever reads a message throws IllegalArgumentException when it says what no image can say. */
+/** Converts {@link ClusterImage} and its parts to and from protobuf. Decoding throws IllegalArgumentException for a malformed message. */
 public final class ImageWire {
 
     private ImageWire() {}
@@ -111,10 +111,10 @@ public final class ImageWire {
     }
 
     static IndexMode mode(String text) {
-        return IndexMode.parse(text).orElseThrow(() -> new IllegalArgumentException("no index mode: " + text));
+        return IndexMode.parse(text).orElseThrow(() -> new IllegalArgumentException("unknown index mode: " + text));
     }
 
-    /** Striped tables, which are nearly all, say so in a few bytes. */
+    /** Encodes a bucket table. Nearly all tables are striped, and those need only the group names and the bucket count. */
     private static MetadataBuckets buckets(BucketTable table) {
         var out = MetadataBuckets.newBuilder().setCount(table.bucketCount());
         table.groups().forEach(group -> out.addGroups(group.value()));
@@ -131,7 +131,7 @@ public final class ImageWire {
         if (message.getNumbers().isEmpty()) return BucketTable.striped(groups, message.getCount());
         ByteBuffer numbers = message.getNumbers().asReadOnlyByteBuffer();
         if (numbers.remaining() != message.getCount() * Short.BYTES) {
-            throw new IllegalArgumentException("a table of " + message.getCount() + " buckets has " + numbers.remaining() + " bytes");
+            throw new IllegalArgumentException("a table of " + message.getCount() + " buckets cannot have " + numbers.remaining() + " bytes");
         }
         var byBucket = new ArrayList<ShardGroupId>(message.getCount());
         while (numbers.hasRemaining()) {

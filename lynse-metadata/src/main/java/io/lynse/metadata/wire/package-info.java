@@ -1,4 +1,4 @@
-/** The cluster's image, commands and changes as messages: in the owners' log, in snapshots and on their way to followers. */
+/** Protobuf encodings of the cluster image, commands and changes, for the metadata log, snapshots, and updates sent to followers. */
 @NullMarked
 package io.lynse.metadata.wire;
 

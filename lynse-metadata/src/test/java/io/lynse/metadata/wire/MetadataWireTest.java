@@ -147,7 +147,7 @@ class MetadataWireTest {
         assertThat(ImageWire.image(MetadataImage.parseFrom(ImageWire.image(image).toByteArray())).groups().keySet()).containsExactly(SG1, SG0);
     }
 
-    // A bound of the metadata: an owner's snapshot and a new coordinator's first read carry all of this.
+    // This bounds the size of an owner's snapshot and of a new coordinator's first read, which both carry the whole image.
     @Test
     void aThousandCollectionsOfMovedBucketsAreBelow16Megabytes() {
         List<ShardGroupId> shuffled = IntStream.range(0, 4096).mapToObj(bucket -> bucket % 7 < 3 ? SG0 : SG1).toList();

@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of the rows of one batch, in row order: per row one byte 0 (absent) or 1 (present) and then the object.
- * Empty means: no row has fields of its own. Offsets are found once, so a row is read in constant time.
+ * The fields of all rows of a batch, in row order. Each row has a record: a presence byte (0 for absent, 1 for present), followed by an LDBF1 object if present. An empty block means that the fields of every row are absent.
+ * <p>Record offsets are computed once, so a row is located in constant time.
  */
 public final class FieldBlock {
 
     public static final FieldBlock NONE = new FieldBlock(ByteBuffer.allocate(0), new int[] {0});
 
     private final ByteBuffer records;
-    private final int[] starts; // one more than rows: the last is the end
+    private final int[] starts; // one offset per row, followed by the end offset
 
     private FieldBlock(ByteBuffer records, int[] starts) {
         this.records = records;
@@ -26,15 +26,15 @@ public final class FieldBlock {
     }
 
     /**
-     * Checks every byte.
+     * Parses a block and validates every byte.
      *
-     * @param records position to limit hold the records; an empty buffer stands for {@link #NONE}
+     * @param records the records, from position to limit; an empty buffer gives {@link #NONE}
      * @throws FieldFormatException if the bytes are not exactly {@code rows} records
      */
     public static FieldBlock checked(ByteBuffer records, int rows) {
         if (!records.hasRemaining()) return NONE;
-        // A record takes at least a byte: a row count that cannot be true is refused before anything is allocated for it.
-        if (rows < 0 || rows > records.remaining()) throw new FieldFormatException(records.remaining() + " bytes for " + rows + " records");
+        // A record takes at least one byte, so an impossible row count is rejected before any allocation.
+        if (rows < 0 || rows > records.remaining()) throw new FieldFormatException(records.remaining() + " bytes cannot hold " + rows + " records");
         ByteBuffer in = records.slice().order(ByteOrder.LITTLE_ENDIAN);
         int[] starts = new int[rows + 1];
         for (int row = 0; row < rows; row++) {
@@ -51,7 +51,11 @@ public final class FieldBlock {
         return new FieldBlock(in.rewind(), starts);
     }
 
-    /** @param fields one per row; null: absent */
+    /**
+     * Encodes the given fields.
+     *
+     * @param fields one element per row; null if the row's fields are absent
+     */
     public static FieldBlock of(List<@Nullable Fields> fields) {
         var out = new FieldWriter();
         int[] starts = new int[fields.size() + 1];
@@ -65,14 +69,18 @@ public final class FieldBlock {
         return new FieldBlock(out.toBuffer(), starts);
     }
 
-    /** Gathers the records of rows one by one. */
+    /** Builds a block one row at a time. */
     public static final class Builder {
 
         private final FieldWriter out;
         private final int[] starts;
         private int rows;
 
-        /** @param memory where the records lie */
+        /**
+         * Creates a builder for the given number of rows.
+         *
+         * @param memory the memory in which the records are allocated
+         */
         public Builder(int rows, RequestMemory memory) {
             out = new FieldWriter(memory);
             memory.countHeap((rows + 1L) * Integer.BYTES);
@@ -84,15 +92,19 @@ public final class FieldBlock {
             starts[++rows] = out.size();
         }
 
-        /** A row without fields of its own. */
+        /** Adds a row whose fields are absent. */
         public void addAbsent() {
             out.absent();
             starts[++rows] = out.size();
         }
 
-        /** @throws IllegalStateException if a row is missing */
+        /**
+         * Returns the block.
+         *
+         * @throws IllegalStateException if fewer rows were added than declared
+         */
         public FieldBlock build() {
-            if (rows != starts.length - 1) throw new IllegalStateException(rows + " rows of " + (starts.length - 1));
+            if (rows != starts.length - 1) throw new IllegalStateException("Expected " + (starts.length - 1) + " rows, but got " + rows);
             return rows == 0 ? NONE : new FieldBlock(out.toBuffer(), starts);
         }
     }
@@ -101,7 +113,7 @@ public final class FieldBlock {
         return records.limit() == 0;
     }
 
-    /** The row's own fields; null when absent. */
+    /** Returns the row's fields, or null if they are absent. */
     public @Nullable Fields get(int row) {
         if (isNone() || records.get(starts[row]) == 0) return null;
         byte[] encoded = new byte[starts[row + 1] - starts[row] - 1];
@@ -109,7 +121,7 @@ public final class FieldBlock {
         return Fields.trusted(encoded);
     }
 
-    /** The records of some rows, in that order; no bytes if no row has fields of its own. */
+    /** Returns the records of the given rows, in that order. Returns no bytes if this block is {@link #NONE}. */
     public ByteRuns bytes(int[] rows) {
         var runs = new ByteRuns.Builder(records, rows.length);
         if (isNone()) return runs.build();
@@ -117,7 +129,7 @@ public final class FieldBlock {
         return runs.build();
     }
 
-    /** Fields of every row, absent ones as {@link Fields#EMPTY}. */
+    /** Returns the fields of every row, with {@link Fields#EMPTY} for absent ones. */
     public List<Fields> toList(int rows) {
         var list = new ArrayList<Fields>(rows);
         for (int row = 0; row < rows; row++) {
@@ -127,7 +139,7 @@ public final class FieldBlock {
         return list;
     }
 
-    /** The records, as a view. */
+    /** Returns a view of the records. */
     public ByteBuffer bytes() {
         return records.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }

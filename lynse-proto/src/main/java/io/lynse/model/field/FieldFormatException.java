@@ -1,6 +1,6 @@
 package io.lynse.model.field;
 
-/** Bytes that are no LDBF1, or a value that LDBF1 cannot hold. */
+/** Thrown for bytes that are not valid LDBF1, or for a value that LDBF1 cannot represent. */
 public final class FieldFormatException extends RuntimeException {
     public FieldFormatException(String reason) {
         super(reason, null, false, false);

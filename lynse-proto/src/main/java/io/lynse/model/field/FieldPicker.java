@@ -7,21 +7,27 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the same few fields of many rows and passes over all others. For use by one thread. */
+/** Reads the same few fields from many rows and skips all other fields. This class is not thread-safe. */
 public final class FieldPicker {
 
     private final byte[][] names;
     private final @Nullable Object[] values;
 
-    /** @param names distinct */
+    /**
+     * Creates a picker.
+     *
+     * @param names the distinct field names to read
+     */
     public FieldPicker(List<String> names) {
         this.names = names.stream().map(name -> name.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
         this.values = new Object[this.names.length];
     }
 
     /**
-     * @param encoded holds a row's fields, as {@link Fields#encoded} gives them, from {@code from} on
-     * @return one value per name, of the types of {@link Fields#toMap}; null: the row lacks it, or has null there. Valid until the next call
+     * Reads the fields of one row.
+     *
+     * @param encoded contains the row's {@link Fields#encoded} bytes at offset {@code from}
+     * @return one value per name, with the types of {@link Fields#toMap}; null for a missing or null field. The next call overwrites the array.
      */
     public @Nullable Object[] pick(byte[] encoded, int from) {
         Arrays.fill(values, null);

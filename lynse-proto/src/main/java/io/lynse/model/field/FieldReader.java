@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and checks LDBF1 objects. Every method leaves the buffer behind what it read and trusts no length in it. */
+/** Reads and validates LDBF1 objects. Each method advances the buffer past the bytes that it read. Lengths are validated, except by {@link #pick}. */
 final class FieldReader {
 
     private FieldReader() {}
@@ -25,7 +25,7 @@ final class FieldReader {
         }
     }
 
-    /** Moves behind an object, checking every byte of it. */
+    /** Skips an object and validates all its bytes. */
     static void skipObject(ByteBuffer in) {
         try {
             skipObject(in, 1);
@@ -35,8 +35,9 @@ final class FieldReader {
     }
 
     /**
-     * Reads the values of some names out of an object that was checked when it was written; of one that occurs twice the last.
-     * @param into one place per name
+     * Reads the named values from an object that was validated when it was written. If a name occurs twice, the last value wins.
+     *
+     * @param into receives one value per name
      */
     static void pick(ByteBuffer in, byte[][] names, @Nullable Object[] into) {
         for (int left = in.getInt(); left > 0; left--) {
@@ -46,7 +47,7 @@ final class FieldReader {
         }
     }
 
-    /** Moves behind a name. @return its place among the wanted ones; -1: it is none */
+    /** Reads a name and returns its index in {@code names}, or -1 if it is not there. */
     private static int indexOf(ByteBuffer in, byte[][] names) {
         int length = in.getInt();
         int start = in.position();
@@ -57,7 +58,7 @@ final class FieldReader {
         return -1;
     }
 
-    /** Moves behind a value without looking into it. */
+    /** Skips a value without validating it. */
     private static void pass(ByteBuffer in) {
         switch (in.get()) {
             case Tag.NEGATIVE, Tag.NATURAL, Tag.DOUBLE -> in.position(in.position() + Long.BYTES);
@@ -71,7 +72,7 @@ final class FieldReader {
                     pass(in);
                 }
             }
-            default -> {} // the tag is all there is
+            default -> {} // the value consists of its tag alone
         }
     }
 
@@ -137,7 +138,7 @@ final class FieldReader {
         }
     }
 
-    /** A count of things that take at least {@code bytesEach}: one that cannot be true is refused before anything is allocated. */
+    /** Reads a count of items of at least {@code bytesEach} bytes. An impossible count is rejected before any allocation. */
     private static int count(ByteBuffer in, int bytesEach) {
         long count = Integer.toUnsignedLong(in.getInt());
         if (count * bytesEach > in.remaining()) throw new FieldFormatException("the payload ends early");
@@ -156,7 +157,7 @@ final class FieldReader {
     private static void skipString(ByteBuffer in) {
         ByteBuffer bytes = stringBytes(in);
         for (int i = bytes.position(); i < bytes.limit(); i++) {
-            if (bytes.get(i) < 0) { // only text beyond ASCII pays for a decoder
+            if (bytes.get(i) < 0) { // only non-ASCII text needs the decoder
                 string(in.duplicate().order(in.order()).position(in.position() - bytes.remaining() - 4));
                 return;
             }
@@ -171,7 +172,7 @@ final class FieldReader {
     }
 
     private static Long negative(long value) {
-        if (value >= 0) throw new FieldFormatException("a negative integer was announced, got " + value);
+        if (value >= 0) throw new FieldFormatException("expected a negative integer, got " + value);
         return value;
     }
 

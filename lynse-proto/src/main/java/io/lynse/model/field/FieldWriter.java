@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes LDBF1, value by value, into one growing buffer. A parser can stream into it: {@link #begin} leaves a hole for the
- * count and {@link #end} fills it. Not safe for use by several threads.
+ * Writes LDBF1 values to a growing buffer. A parser can stream into it: {@link #begin} reserves space for the count, and {@link #end} fills it in.
+ * <p>This class is not thread-safe.
  */
 public final class FieldWriter {
 
@@ -22,24 +22,24 @@ public final class FieldWriter {
     private ByteBuffer out;
     private int depth;
 
-    /** Writes to the heap. */
+    /** Creates a writer with a heap buffer. */
     public FieldWriter() {
         memory = null;
         out = ByteBuffer.allocate(FIRST_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** @param memory where the buffer lies, and how much it may grow */
+    /** Creates a writer whose buffer is allocated from, and limited by, the given memory. */
     public FieldWriter(RequestMemory memory) {
         this.memory = memory;
         out = memory.allocate(FIRST_BYTES);
     }
 
-    /** Record of a row without fields of its own (an upsert keeps the stored ones). */
+    /** Writes the record of a row whose fields are absent. An upsert then keeps the stored fields. */
     public FieldWriter absent() {
         return put((byte) 0);
     }
 
-    /** Record of a row with these fields. */
+    /** Writes the record of a row with the given fields. */
     public FieldWriter present(Fields fields) {
         put((byte) 1);
         byte[] encoded = fields.encoded();
@@ -47,7 +47,7 @@ public final class FieldWriter {
         return this;
     }
 
-    /** Marks the next record as present; the caller streams one object body behind it. */
+    /** Writes the presence byte of a record. The caller then writes one object body. */
     public FieldWriter presentMark() {
         return put((byte) 1);
     }
@@ -55,8 +55,8 @@ public final class FieldWriter {
     /**
      * Starts the body of the row's object.
      *
-     * @return the place to hand to {@link #end}
-     * @throws FieldFormatException if it is nested deeper than LDBF1 allows
+     * @return the offset to pass to {@link #end}
+     * @throws FieldFormatException if the nesting is deeper than LDBF1 allows
      */
     public int begin() {
         if (++depth > Tag.DEPTH_MAX) throw new FieldFormatException("nested deeper than " + Tag.DEPTH_MAX);
@@ -75,7 +75,7 @@ public final class FieldWriter {
         return begin();
     }
 
-    /** Ends what began at {@code place} and held {@code count} pairs or values. */
+    /** Ends the object or array that began at {@code offset} and has {@code count} pairs or values. */
     public void end(int place, int count) {
         out.putInt(place, count);
         depth--;
@@ -98,7 +98,11 @@ public final class FieldWriter {
         room(Long.BYTES).putLong(value);
     }
 
-    /** @throws FieldFormatException if the value has more than 64 bits */
+    /**
+     * Writes an integer.
+     *
+     * @throws FieldFormatException if the value does not fit into 64 bits
+     */
     public void integer(BigInteger value) {
         if (value.signum() < 0 && value.bitLength() < 64) {
             integer(value.longValue());
@@ -110,7 +114,11 @@ public final class FieldWriter {
         }
     }
 
-    /** @throws FieldFormatException if the value is NaN or infinite */
+    /**
+     * Writes a floating-point number.
+     *
+     * @throws FieldFormatException if the value is NaN or infinite
+     */
     public void number(double value) {
         if (!Double.isFinite(value)) throw new FieldFormatException("a float must be finite");
         put(Tag.DOUBLE);
@@ -131,7 +139,7 @@ public final class FieldWriter {
         end(place, values.size());
     }
 
-    @SuppressWarnings("unchecked") // the keys of a field object are texts, as JSON has them
+    @SuppressWarnings("unchecked") // the keys of a field object are strings, as in JSON
     private void value(@Nullable Object value) {
         switch (value) {
             case null -> nullValue();
@@ -151,7 +159,7 @@ public final class FieldWriter {
                 put(Tag.OBJECT);
                 object((Map<String, ? extends @Nullable Object>) values);
             }
-            default -> throw new FieldFormatException("no field value: " + value.getClass().getSimpleName());
+            default -> throw new FieldFormatException("unsupported field value type: " + value.getClass().getSimpleName());
         }
     }
 
@@ -165,14 +173,14 @@ public final class FieldWriter {
         return bytes;
     }
 
-    /** What was written, as a view; the writer is not used afterwards. */
+    /** Returns a view of the written bytes. The writer must not be used afterwards. */
     public ByteBuffer toBuffer() {
         return out.duplicate().order(ByteOrder.LITTLE_ENDIAN).flip();
     }
 
     private void text(String value) {
-        // Half a surrogate pair has no UTF-8: it would be stored as a question mark without a word.
-        if (!RowId.isUnicode(value)) throw new FieldFormatException("a text must be valid Unicode");
+        // An unpaired surrogate has no UTF-8 encoding, and would silently be stored as a question mark.
+        if (!RowId.isUnicode(value)) throw new FieldFormatException("a string must be valid Unicode");
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         room(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
     }

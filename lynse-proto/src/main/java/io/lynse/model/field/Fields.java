@@ -6,10 +6,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The metadata fields of one row: typed JSON, kept as the bytes of an LDBF1 object and decoded only when looked at.
- * A name that occurs twice counts once, with its last value.
- */
+/** The metadata fields of one row. The typed JSON values are stored as an LDBF1 object and decoded only on demand. If a name occurs twice, the last value wins. */
 public final class Fields {
 
     public static final Fields EMPTY = new Fields(new byte[4]);
@@ -20,7 +17,11 @@ public final class Fields {
         this.encoded = encoded;
     }
 
-    /** The fields of an LDBF1 object. @throws FieldFormatException if the bytes are not exactly one object */
+    /**
+     * Validates and wraps an LDBF1 object.
+     *
+     * @throws FieldFormatException if the bytes are not exactly one object
+     */
     public static Fields checked(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
         FieldReader.skipObject(in);
@@ -28,13 +29,15 @@ public final class Fields {
         return new Fields(encoded);
     }
 
-    /** The fields of bytes that came out of {@link #encoded()}, possibly by way of the log or the disk. */
+    /** Wraps bytes from {@link #encoded()} without validation. They may have passed through the log or the disk. */
     public static Fields trusted(byte[] encoded) {
         return encoded.length == 4 ? EMPTY : new Fields(encoded);
     }
 
     /**
-     * @param values null, Boolean, Long (or Integer), BigInteger of 64 unsigned bits, Double (or Float), String, List and Map of these
+     * Encodes the given values.
+     *
+     * @param values each is null, a Boolean, Integer, Long, BigInteger of up to 64 unsigned bits, Float, Double or String, or a List or Map of these
      * @throws FieldFormatException if a value has another type or is not finite
      */
     public static Fields of(Map<String, ? extends @Nullable Object> values) {
@@ -48,12 +51,12 @@ public final class Fields {
         return encoded.length == 4;
     }
 
-    /** The LDBF1 object. The array is shared: nobody writes to it. */
+    /** Returns the LDBF1 object. The array is shared and must not be modified. */
     public byte[] encoded() {
         return encoded;
     }
 
-    /** The values by name, in order of first occurrence; types as {@link #of} takes them, integers as Long or BigInteger. */
+    /** Returns the values by name, in order of first occurrence. The types are those that {@link #of} accepts, with integers as Long or BigInteger. */
     public Map<String, @Nullable Object> toMap() {
         return FieldReader.object(ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN));
     }

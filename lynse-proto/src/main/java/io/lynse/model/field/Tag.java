@@ -12,7 +12,7 @@ final class Tag {
     static final byte ARRAY = 7; // u32 count, values
     static final byte OBJECT = 8; // u32 pairs, pairs of string and value
 
-    /** Deepest nesting of arrays and objects, the row's own object included. */
+    /** The maximum nesting depth of arrays and objects, including the row's own object. */
     static final int DEPTH_MAX = 128;
 
     private Tag() {}

@@ -1,7 +1,4 @@
-/**
- * Metadata fields of rows in the one binary form they have everywhere: on the wire, in the log, in Lucene, in answers.
- * It is the LDBF1 encoding of the wire contract, section 5.6.
- */
+/** The metadata fields of rows in the LDBF1 binary encoding, which is used on the wire, in the log, in Lucene and in responses. */
 @NullMarked
 package io.lynse.model.field;
 

@@ -65,7 +65,7 @@ class FieldBlockTest {
                 .hasMessage("a presence byte must be 0 or 1");
     }
 
-    /** The row count comes from outside, too: it must not be believed before there are bytes for it. */
+    /** The row count is untrusted input too, and must be checked against the available bytes. */
     @Test
     void aRowCountThatLiesAllocatesNothing() {
         ByteBuffer records = FieldBlock.of(ROWS).bytes();

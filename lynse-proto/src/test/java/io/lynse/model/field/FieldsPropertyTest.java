@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Generated fields come back; changed bytes are refused or read, never anything else, and never cost more than they are worth. */
+/** Checks that generated fields round-trip, and that mutated bytes are either rejected or parsed with a bounded allocation. */
 class FieldsPropertyTest {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -61,10 +61,10 @@ class FieldsPropertyTest {
             } catch (FieldFormatException expected) {
                 refused++;
             }
-            // A value is read into at most some ten times its bytes; AssertJ's own share is in the constant.
+            // A decoded value takes roughly ten times its encoded size at most. The constant covers AssertJ's allocations.
             assertThat(THREADS.getCurrentThreadAllocatedBytes() - before).as("bytes allocated").isLessThan(4_000_000 + 200L * bytes.length);
         }
-        assertThat(refused).as("changes noticed").isPositive();
+        assertThat(refused).as("rejected mutations").isPositive();
     }
 
     private static byte[] changed(byte[] original, Random random) {
@@ -76,7 +76,7 @@ class FieldsPropertyTest {
                 case 0 -> bytes[at] = (byte) random.nextInt(256);
                 case 1 -> bytes[at] ^= (byte) (1 << random.nextInt(8));
                 case 2 -> bytes[at] = (byte) random.nextInt(10); // another tag
-                default -> { // a length that lies
+                default -> { // an invalid length
                     if (at + 4 <= length) java.util.Arrays.fill(bytes, at, at + 4, (byte) (random.nextBoolean() ? 0xFF : 0x7F));
                 }
             }

@@ -23,7 +23,7 @@ class FieldsTest {
 
     private static final BigInteger U64_MAX = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
-    /** The worked example of wire contract 5.6, without magic and count: {"a": 1, "b": [null, -2]} and an absent record. */
+    /** Uses the example from the API contract: {"a": 1, "b": [null, -2]} and an absent record. The magic and the count are skipped. */
     @Test
     void writesTheContractsExampleByteForByte() {
         byte[] payload = HexFormat.ofDelimiter(" ").parseHex("4C 44 42 46 31 02 00 00 00"
@@ -106,7 +106,7 @@ class FieldsTest {
         }
     }
 
-    /** What was written can be read: the writer keeps the same limit. */
+    /** The writer enforces the same depth limit as the reader. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 127, 128, 129, 5_000})
     void writesWhatCanBeRead(int depth) {
@@ -120,18 +120,18 @@ class FieldsTest {
     @ParameterizedTest
     @ValueSource(strings = {
         "", // no count
-        "01 00 00 00", // a pair was announced
+        "01 00 00 00", // a count of one, but no pair
         "01 00 00 00 01 00 00 00 61", // no value
         "01 00 00 00 01 00 00 00 61 09", // unknown tag
         "01 00 00 00 01 00 00 00 61 FF",
         "01 00 00 00 01 00 00 00 61 00 00", // a byte left over
-        "01 00 00 00 01 00 00 00 FF 00", // a name that is no UTF-8
-        "01 00 00 00 01 00 00 00 61 06 02 00 00 00 C3 28", // a text that is no UTF-8
+        "01 00 00 00 01 00 00 00 FF 00", // a name that is not UTF-8
+        "01 00 00 00 01 00 00 00 61 06 02 00 00 00 C3 28", // a string that is not UTF-8
         "01 00 00 00 01 00 00 00 61 06 03 00 00 00 ED A0 80", // a surrogate in UTF-8
         "01 00 00 00 01 00 00 00 61 05 00 00 00 00 00 00 F0 7F", // infinite
         "01 00 00 00 01 00 00 00 61 05 01 00 00 00 00 00 F8 7F", // NaN
-        "01 00 00 00 01 00 00 00 61 03 05 00 00 00 00 00 00 00", // negative, but it is not
-        "FF FF FF FF 01 00 00 00 61 00", // lengths that lie
+        "01 00 00 00 01 00 00 00 61 03 05 00 00 00 00 00 00 00", // a positive value with the negative tag
+        "FF FF FF FF 01 00 00 00 61 00", // lengths beyond the payload
         "01 00 00 00 FF FF FF FF 61 00",
         "01 00 00 00 01 00 00 00 61 06 FF FF FF 7F 61",
         "01 00 00 00 01 00 00 00 61 07 FF FF FF FF 00",

@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Bytes of files under a folder. */
+/** Measures the total size of the files in a directory tree. */
 final class DiskUse {
 
     private DiskUse() {}
 
-    /** 0 when there is no such folder. A file that goes away while it is looked at counts nothing. */
+    /** Returns the size in bytes, or 0 if the directory does not exist. A file that is deleted during the walk counts as 0. */
     static long bytes(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile).mapToLong(DiskUse::size).sum();

@@ -10,15 +10,12 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.web.server.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.SmartLifecycle;
 
-/**
- * Has a primary that is stopped hand over to another member before its listeners close, and an owner of the metadata that leads to another owner: then its clients notice
- * nothing. Before that, if it is given the time, a node waits while the cluster could not do without it.
- */
+/** Hands over leadership before the listeners close, so that clients do not notice the shutdown. A primary switches over to another member, and a Raft leader transfers leadership to another metadata owner. If a stop wait is configured, the node first waits until the cluster can tolerate its absence. */
 final class DrainLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(DrainLifecycle.class);
 
-    /** A switchover takes a probe and a moment; whoever stops a machine waits no longer than that for nothing. */
+    /** A switchover takes little more than one probe interval. This limit keeps a failed one from delaying the shutdown. */
     private static final Duration SWITCHOVER_MAX = Duration.ofSeconds(5);
 
     private static final Duration ELECTION_MAX = Duration.ofSeconds(2);
@@ -28,7 +25,11 @@ final class DrainLifecycle implements SmartLifecycle {
     private final Duration patience;
     private volatile boolean running;
 
-    /** @param patience see {@link ShardSettings#stopWait} */
+    /**
+     * Creates the lifecycle.
+     *
+     * @param patience see {@link ShardSettings#stopWait}
+     */
     DrainLifecycle(MemberDriver member, MetadataOwner owner, Duration patience) {
         this.member = member;
         this.owner = owner;
@@ -51,9 +52,9 @@ final class DrainLifecycle implements SmartLifecycle {
             }
             member.drain(SWITCHOVER_MAX);
         } catch (LynseException hangs) {
-            log.atWarn().addKeyValue("reason", hangs.error().message()).log("stops without waiting for another member to lead");
+            log.atWarn().addKeyValue("reason", hangs.error().message()).log("stopping without waiting for a new primary");
         }
-        owner.leaveLead(ELECTION_MAX); // last: the switchover was decided by the owners, too
+        owner.leaveLead(ELECTION_MAX); // last, because the switchover needs the metadata leader
     }
 
     @Override
@@ -61,7 +62,7 @@ final class DrainLifecycle implements SmartLifecycle {
         return running;
     }
 
-    /** Stopped before the web server and gRPC begin to drain. */
+    /** Returns a phase that stops before the web server and gRPC begin to drain. */
     @Override
     public int getPhase() {
         return WebServerGracefulShutdownLifecycle.SMART_LIFECYCLE_PHASE + 1;

@@ -8,23 +8,22 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Ends the process of a node whose member has failed, as SIGTERM does: whoever supervises it starts it again. There is no other way back. What a
- * failed force left on the disk is known only after a start, and a member that could not carry out an effect has broken with its own protocol.
+ * Shuts the process down, as SIGTERM does, after a fatal replication error, so that the supervisor restarts it. A restart is the only recovery: the disk state after a failed fsync is known only after reopening, and a member that could not execute an effect has diverged from its protocol state.
  *
- * <p>Only {@link ShardMain} has it watched: a node inside another JVM, as in tests, does not end that.
+ * <p>Only {@link ShardMain} starts this monitor, so a node embedded in another JVM, as in tests, never exits that JVM.
  */
 final class FailedMember {
 
-    /** Beside those of {@link ShardMain} (1: cannot start, 2: wrong use) and the JVM's own (3: no memory). */
+    /** Distinct from the exit codes of {@link ShardMain} (1: startup failed, 2: usage error) and of the JVM (3: out of memory). */
     static final int EXIT_CODE = 4;
 
-    /** Time to read in {@code /readyz} what happened, and for coordinators to hear it from the member itself. */
+    /** Leaves time to read the error from {@code /readyz}, and for coordinators to learn of it by probing the member. */
     static final Duration NOTICE = Duration.ofSeconds(5);
 
-    /** A disk that fails again with each start has the node started once a minute, and not as fast as it can. */
+    /** Limits restarts to one per minute if the disk fails again after every start. */
     static final Duration UPTIME_MIN = Duration.ofMinutes(1);
 
-    /** Whoever sends SIGTERM kills what does not end; here nobody would. */
+    /** Halts a shutdown that hangs. No supervisor will send SIGKILL, because none sent SIGTERM. */
     private static final Duration STOP_MAX = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(FailedMember.class);
@@ -33,7 +32,7 @@ final class FailedMember {
 
     FailedMember() {}
 
-    /** Begins to look after the node's member, once a second, as long as the process lives. */
+    /** Starts a daemon thread that checks the member for a fatal error once per second. */
     static void watch(ConfigurableApplicationContext node) {
         MemberDriver member = node.getBean(MemberDriver.class);
         Duration stopMax = STOP_MAX.plus(node.getBean(ShardSettings.class).stopWait());
@@ -41,7 +40,7 @@ final class FailedMember {
         Thread.ofPlatform().daemon().name("lynse-failed-member").start(() -> {
             var watched = new FailedMember();
             while (!watched.isOver(member.failure(), Duration.ofNanos(System.nanoTime() - begun))) pause(Duration.ofSeconds(1));
-            log.atError().addKeyValue("reason", member.failure()).addKeyValue("exit_code", EXIT_CODE).log("ends, to be started again");
+            log.atError().addKeyValue("reason", member.failure()).addKeyValue("exit_code", EXIT_CODE).log("exiting after a fatal replication error so that the node can be restarted");
             Thread.ofPlatform().daemon().name("lynse-halt").start(() -> {
                 pause(stopMax);
                 Runtime.getRuntime().halt(EXIT_CODE);
@@ -51,10 +50,10 @@ final class FailedMember {
     }
 
     /**
-     * Whether the process should end now.
+     * Returns whether the process should exit now.
      *
-     * @param failure why the member takes part no more; null: it does
-     * @param uptime  never less than before
+     * @param failure the member's fatal error, or null if there is none
+     * @param uptime the process uptime, which must not decrease between calls
      */
     boolean isOver(@Nullable String failure, Duration uptime) {
         if (failure == null) return false;
@@ -66,7 +65,7 @@ final class FailedMember {
         try {
             Thread.sleep(time);
         } catch (InterruptedException stray) {
-            // Nobody has a reason to interrupt these threads.
+            // Nothing interrupts these threads.
         }
     }
 }

@@ -25,10 +25,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/**
- * Starts the gRPC listener once the web server has its port, by which its own is found, and stops it while the web server drains. The calls that
- * come by the HTTP port begin and end with it.
- */
+/** Starts the gRPC listener after the web server, because the gRPC port is derived from the HTTP port, and stops it while the web server drains. Calls that are bridged through the HTTP port have the same lifetime. */
 final class GrpcLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcLifecycle.class);
@@ -67,7 +64,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         running = true;
     }
 
-    /** What serves calls now; null: nothing yet. */
+    /** Returns the server, or null if it has not started yet. */
     @Nullable GrpcServer server() {
         return server;
     }
@@ -89,8 +86,7 @@ final class GrpcLifecycle implements SmartLifecycle {
             publish(started.port());
             log.atInfo().addKeyValue("port", started.port()).log("grpc listening");
         } catch (IOException taken) {
-            throw new StartupFailure("port " + port + " (gRPC, HTTP port + 10000, or - 10000 above 55535) cannot be listened on: "
-                    + reason(taken) + "; stop what listens there, or choose another --port", taken);
+            throw new StartupFailure("cannot listen on gRPC port " + port + " (HTTP port + 10000, or - 10000 above 55535): " + reason(taken) + "; stop the process that uses it, or choose another --port", taken);
         }
     }
 
@@ -100,7 +96,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         return String.valueOf(deepest.getMessage());
     }
 
-    /** For whoever started this node on a port that it did not choose. */
+    /** Publishes the bound port for callers that started the node on an ephemeral port. */
     private void publish(int port) {
         if (web.getEnvironment() instanceof ConfigurableEnvironment environment) {
             environment.getPropertySources().addFirst(new MapPropertySource("grpc port", Map.of("lynse.grpc.local-port", port)));
@@ -124,7 +120,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         return running;
     }
 
-    /** After the web server has its port (it starts one phase earlier than its graceful shutdown), and gone before it closes. */
+    /** Returns a phase that starts after the web server has bound its port (one phase before its graceful shutdown) and stops before the web server closes. */
     @Override
     public int getPhase() {
         return WebServerGracefulShutdownLifecycle.SMART_LIFECYCLE_PHASE;

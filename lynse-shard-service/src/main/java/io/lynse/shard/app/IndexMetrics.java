@@ -18,10 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/**
- * The indexes of a node at {@code /metrics}, per collection. Made anew at every scrape, because collections come and go; so it is given
- * to Prometheus' registry, where Micrometer's meters stay until somebody takes them out. A collection that wants no index has its state alone.
- */
+/** Exports per-collection index metrics at {@code /metrics}. The metrics are rebuilt at every scrape because collections are created and dropped. The collector is therefore registered directly with Prometheus: Micrometer meters would stay until removed explicitly. A collection without an index exports only its state. */
 final class IndexMetrics implements MultiCollector {
 
     private final Engine engine;
@@ -36,14 +33,14 @@ final class IndexMetrics implements MultiCollector {
         Map<CollectionName, IndexFigures> all = figures();
         return MetricSnapshots.of(
                 states(all),
-                gauge("lynse_index_build_progress", "part of the running build of a graph that is done, 0 to 1; 0: none runs", all, figures -> figures.builds().progress()),
-                gauge("lynse_index_linked_rows", "rows in graphs", all, figures -> figures.state().linked()),
-                gauge("lynse_index_unlinked_rows", "live rows that are in no graph yet, so searches scan them", all, IndexFigures::unlinked),
+                gauge("lynse_index_build_progress", "progress of the running graph build from 0 to 1; 0 if no build is running", all, figures -> figures.builds().progress()),
+                gauge("lynse_index_linked_rows", "rows indexed in HNSW graphs", all, figures -> figures.state().linked()),
+                gauge("lynse_index_unlinked_rows", "live rows that are not in a graph yet and are scanned by searches", all, IndexFigures::unlinked),
                 problems(all),
-                counter("lynse_index_builds", "builds of graphs that were completed, since the node started", all, GraphTally.Counts::completed),
-                counter("lynse_index_build_failures", "builds of graphs that failed, since the node started", all, GraphTally.Counts::failed),
-                counter("lynse_index_build_seconds", "time of builds of graphs, since the node started", all, builds -> builds.spent().toNanos() / 1e9),
-                GaugeSnapshot.builder().name("lynse_index_build_heap_max_bytes").help("heap that the build of one graph may take; larger ones are not begun")
+                counter("lynse_index_builds", "graph builds completed since the node started", all, GraphTally.Counts::completed),
+                counter("lynse_index_build_failures", "graph builds that failed since the node started", all, GraphTally.Counts::failed),
+                counter("lynse_index_build_seconds", "time spent on graph builds since the node started", all, builds -> builds.spent().toNanos() / 1e9),
+                GaugeSnapshot.builder().name("lynse_index_build_heap_max_bytes").help("heap limit for one graph build; larger builds are not started")
                         .dataPoint(point(engine.indexHeapMax(), Labels.EMPTY)).build());
     }
 
@@ -53,7 +50,7 @@ final class IndexMetrics implements MultiCollector {
             try {
                 all.put(info.name(), engine.indexFigures(info.id()));
             } catch (LynseException unavailable) {
-                // Dropped since, or a collection whose files are damaged: the others are still shown.
+                // The collection was just dropped or is corrupt. Export the others.
             }
         }
         return all;
@@ -61,7 +58,7 @@ final class IndexMetrics implements MultiCollector {
 
     private static GaugeSnapshot states(Map<CollectionName, IndexFigures> all) {
         var out = GaugeSnapshot.builder().name("lynse_index_state")
-                .help("1 for how searches are answered; none: no graph is wanted, building: exactly until it is there, failed: exactly, none will come");
+                .help("1 for the current index state; none: no graph is configured, building: exact search until the graph is ready, failed: exact search because the graph cannot be built");
         all.forEach((name, figures) -> {
             for (IndexState.Phase phase : IndexState.Phase.values()) {
                 out.dataPoint(point(figures.state().phase() == phase ? 1 : 0, labels(name).add("state", phase.text())));
@@ -72,7 +69,7 @@ final class IndexMetrics implements MultiCollector {
 
     private static GaugeSnapshot problems(Map<CollectionName, IndexFigures> all) {
         var out = GaugeSnapshot.builder().name("lynse_index_problem")
-                .help("1 for what keeps an index from growing; heap: the graph would not fit while it is built, disk: a merge could not be written");
+                .help("1 for the cause that stops an index from growing; heap: the graph build would exceed the heap limit, disk: a merge could not be written");
         all.forEach((name, figures) -> {
             IndexState.Problem problem = figures.state().problem();
             if (problem != null) out.dataPoint(point(1, labels(name).add("cause", problem.cause().text())));

@@ -41,10 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * The start whose classes {@code bin/lynse prepare} keeps: a node in a folder of its own that for a moment does what a cluster asks of one. It owns the
- * metadata, is the primary of a group and writes. A process that begins with those classes is there sooner, and takes over sooner.
- */
+/** The training run from which {@code bin/lynse prepare} builds the class data sharing (CDS) archive. A node in a scratch directory briefly acts as a cluster member: it owns the metadata, becomes the primary of a group, and writes. A process that starts with the archived classes starts and fails over faster. */
 public final class Rehearsal {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -60,7 +57,11 @@ public final class Rehearsal {
         this.id = id;
     }
 
-    /** @param args as of {@link ShardMain}; its data directory should be a new one, as the node is of no use to anybody afterwards */
+    /**
+     * Runs the training run and exits.
+     *
+     * @param args as for {@link ShardMain}; the data directory must be new, because the node is unusable afterwards
+     */
     public static void main(String[] args) {
         var main = new ShardMain(started -> {
             play(started);
@@ -69,10 +70,14 @@ public final class Rehearsal {
         System.exit(ServeCommand.run(main, main.options(), List.of(args), Map.of()));
     }
 
-    /** Blocks until the node has written. @throws IllegalStateException if it held something before: it would be of no use to anybody any more */
+    /**
+     * Exercises the node and blocks until it has completed a write.
+     *
+     * @throws IllegalStateException if the node already has data, which the run would make unusable
+     */
     static void play(ConfigurableApplicationContext started) {
         Engine engine = started.getBean(Engine.class);
-        if (engine.lastLsn().value() > 0) throw new IllegalStateException(engine.directory() + " is no new folder: a rehearsal would make its node a cluster of its own");
+        if (engine.lastLsn().value() > 0) throw new IllegalStateException(engine.directory() + " is not a new directory: the CDS training run would turn this node into a separate cluster");
         String address = "127.0.0.1:" + started.getEnvironment().getRequiredProperty("lynse.grpc.local-port");
         ManagedChannel node = started.getBean(Credentials.class).channels().apply(address);
         try {
@@ -93,7 +98,7 @@ public final class Rehearsal {
         var form = ProposeRequest.newBuilder().setProposerId(ByteString.copyFrom(new byte[16])).setProposalId(1)
                 .setEntry(OwnerEntry.newBuilder().setForm(ImageWire.image(ClusterImage.initial(GROUP, 1, Durability.DEFAULT, List.of(group)))))
                 .build();
-        until("it leads the metadata that it owns alone", () -> {
+        until("the node to become the metadata leader", () -> {
             try {
                 owner.propose(form);
                 return true;
@@ -108,7 +113,7 @@ public final class Rehearsal {
         var view = GroupView.newBuilder().setClusterId(GROUP).setGroup(GROUP).setPrimaryEpoch(1).setMetaEpoch(1)
                 .setPrimary(MemberRef.newBuilder().setUri("http://" + address));
         var probe = ProbeRequest.newBuilder().setView(view).setUri("http://" + address).build();
-        until("it leads the group whose only member it is", () -> shard.probe(probe).getCanLead());
+        until("the node to become the primary of its group", () -> shard.probe(probe).getCanLead());
     }
 
     private void write(EntryType type, MessageLite message) {
@@ -122,7 +127,7 @@ public final class Rehearsal {
             call.write(WriteChunk.newBuilder().setData(bytes).build());
             call.halfClose();
             WriteReply reply = call.read();
-            if (reply == null || reply.hasRefused()) throw new IllegalStateException("the node did not write what it should: " + reply);
+            if (reply == null || reply.hasRefused()) throw new IllegalStateException("the training write failed: " + reply);
         } catch (StatusException | InterruptedException failed) {
             throw new IllegalStateException(failed);
         }
@@ -131,7 +136,7 @@ public final class Rehearsal {
     private static void until(String what, BooleanSupplier done) {
         Deadline deadline = Deadline.after(PATIENCE);
         while (!done.getAsBoolean()) {
-            if (deadline.passed()) throw new IllegalStateException("not within " + PATIENCE + ": " + what);
+            if (deadline.passed()) throw new IllegalStateException("timed out after " + PATIENCE + " waiting for " + what);
             try {
                 Thread.sleep(50);
             } catch (InterruptedException stopped) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Starts a shard node: {@code --port 7638 --data-dir data/sg0} and the other flags of {@code lynse serve}. */
-@Command(name = "lynse serve", description = "Runs a shard node: a whole server on its own, or a member of a cluster.", sortOptions = false)
+@Command(name = "lynse serve", description = "Runs a shard node, either as a standalone server or as a member of a cluster.", sortOptions = false)
 public final class ShardMain implements Callable<Integer> {
 
     private static final String BENCH = "bench";
@@ -22,12 +22,16 @@ public final class ShardMain implements Callable<Integer> {
     @Mixin
     private final ServeOptions options = new ServeOptions();
 
-    @Option(names = "--adopt-copy", description = "the data folder is a copy of another node's: make it this node's own")
+    @Option(names = "--adopt-copy", description = "the data directory was copied from another node: give it a new node id")
     private boolean adoptCopy;
 
     private final Consumer<ConfigurableApplicationContext> started;
 
-    /** @param started is given the node once it serves */
+    /**
+     * Creates the command.
+     *
+     * @param started receives the application context once the node is serving
+     */
     ShardMain(Consumer<ConfigurableApplicationContext> started) {
         this.started = started;
     }
@@ -36,7 +40,7 @@ public final class ShardMain implements Callable<Integer> {
         if (args.length > 0 && args[0].equals(BENCH)) System.exit(BenchLauncher.run(Arrays.copyOfRange(args, 1, args.length)));
         var main = new ShardMain(FailedMember::watch);
         int code = ServeCommand.run(main, main.options, List.of(args), System.getenv());
-        // On success the server's own threads keep the process up.
+        // On success, the server's threads keep the process running.
         if (code != 0) System.exit(code);
     }
 
@@ -58,7 +62,7 @@ public final class ShardMain implements Callable<Integer> {
 
     private Map<String, Object> properties() {
         var properties = new HashMap<String, Object>(Map.of("lynse.grpc.enabled", options.internalRpc(), "spring.lifecycle.timeout-per-shutdown-phase", "10s"));
-        if (adoptCopy) properties.put("lynse.adopt-copy", true); // else the environment is asked
+        if (adoptCopy) properties.put("lynse.adopt-copy", true); // otherwise the environment decides
         return properties;
     }
 }

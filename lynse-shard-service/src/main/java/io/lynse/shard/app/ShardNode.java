@@ -41,14 +41,15 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * The object graph of a shard node. Beans are closed in reverse: listeners first, the engine (with a last checkpoint) at the end.
+ * The object graph of a shard node. Beans are closed in reverse order: the listeners first, and the engine last, with a final checkpoint.
  *
- * <p>A test starts one inside its own JVM so, as {@link ShardMain} does:
+ * <p>A test can start a node in its own JVM as {@link ShardMain} does:
  * <pre>{@code
- * var node = new ServeOptions().application(ShardNode.class, Map.of("lynse.data-dir", dir, "server.port", 0, "lynse.grpc.port", 0)).run();
+ * var node = new ServeOptions().application(ShardNode.class,
+ *         Map.of("lynse.data-dir", dir, "server.port", 0, "lynse.grpc.port", 0)).run();
  * }</pre>
- * The ports it got are {@code local.server.port} and {@code lynse.grpc.local-port} in its environment. Without {@code lynse.grpc.port}
- * the port rule holds, as a coordinator expects it. Closing the context stops the node like SIGTERM does.
+ *
+ * <p>The bound ports are {@code local.server.port} and {@code lynse.grpc.local-port} in its environment. Without {@code lynse.grpc.port}, the gRPC port is derived from the HTTP port, as coordinators expect. Closing the context stops the node as SIGTERM does.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -58,7 +59,7 @@ public class ShardNode {
 
     private static final Logger log = LoggerFactory.getLogger(ShardNode.class);
 
-    /** Folder of the metadata's owner. */
+    /** The directory of the metadata owner's files. */
     private static final String METADATA = "metadata";
 
     @Bean
@@ -72,14 +73,11 @@ public class ShardNode {
         return Engine.open(settings.engine(), resources.engines());
     }
 
-    /**
-     * What makes a copy this node's own is its id. The address it had is replaced by the first view that shows the id at this node's, and until
-     * then it takes part in nothing; what the original kept as an owner of the cluster's metadata is not this node's.
-     */
+    /** Gives a copied data directory a new node id. The stored address is replaced by the first view that lists the new id at this node's address, and the node stays inactive until then. The source node's metadata owner state is not inherited. */
     private static void adoptCopy(Path directory) {
         try {
             DataDirectory.adoptCopy(directory, METADATA).ifPresent(original -> log.atWarn()
-                    .addKeyValue("directory", directory).addKeyValue("original", original).log("a copied data directory got an identity of its own"));
+                    .addKeyValue("directory", directory).addKeyValue("original", original).log("assigned a new node id to a copied data directory"));
         } catch (DataDirectoryException unusable) {
             throw new StartupFailure(String.valueOf(unusable.getMessage()), unusable);
         }
@@ -99,17 +97,17 @@ public class ShardNode {
         return new Credentials(api.keys(), tls);
     }
 
-    /** Idle until this node is made an owner of the cluster's metadata. */
+    /** The owner is idle until this node is made a metadata owner. */
     @Bean
     MetadataOwner owner(Engine engine, Credentials credentials) {
         Path folder = engine.directory().resolve(METADATA);
         try {
             return MetadataOwner.start(folder, engine.nodeId(), OwnerSettings.DEFAULT, credentials.channels());
         } catch (IOException unusable) {
-            throw new StartupFailure("the cluster's metadata in " + folder + " cannot be opened: " + unusable.getMessage(), unusable);
-        } catch (RuntimeException damaged) { // as Raft tells of its own files
-            throw new StartupFailure("the cluster's metadata in " + folder + " is damaged: " + damaged.getMessage()
-                    + ". Where other owners are left, move that folder away: this node gets theirs", damaged);
+            throw new StartupFailure("cannot open the cluster metadata in " + folder + ": " + unusable.getMessage(), unusable);
+        } catch (RuntimeException damaged) { // Ratis reports corrupt files with unchecked exceptions
+            throw new StartupFailure("the cluster metadata in " + folder + " is corrupt: " + damaged.getMessage()
+                    + ". If other metadata owners are intact, move that directory away and this node will fetch the metadata from them", damaged);
         }
     }
 
@@ -133,7 +131,7 @@ public class ShardNode {
         return new OwnerCalls(credentials.channels());
     }
 
-    /** Goes on as the member that the node was, or waits for its first view. */
+    /** The member resumes its previous membership, or waits for its first view. */
     @Bean
     MemberDriver member(
             Engine engine, NodeMembership membership, CatchUp catchUp, FileCalls files, HybridClock clock, PeerCalls peers, OwnerCalls metadata,
@@ -160,7 +158,7 @@ public class ShardNode {
         return new GrpcLifecycle(engine, membership, member, owner, budgets, settings, node.catchUp(), resources.snapshotRate(), credentials, web);
     }
 
-    /** For coordinators that do not reach the gRPC port. */
+    /** Serves gRPC calls over HTTP for coordinators that cannot reach the gRPC port. */
     @Bean
     ServletRegistrationBean<HttpCalls> httpCalls(GrpcLifecycle grpc) {
         return new ServletRegistrationBean<>(new HttpCalls(grpc::server), GrpcWeb.PATH + "/*");
@@ -171,10 +169,7 @@ public class ShardNode {
         return new DrainLifecycle(member, owner, settings.stopWait());
     }
 
-    /**
-     * Ready as soon as both listeners are up: what the engine has to recover it recovers before. A node whose copy is quarantined lives,
-     * to say so, and is never ready. Neither is one whose member has failed, until {@link FailedMember} ends it.
-     */
+    /** The node is ready once both listeners are up, because engine recovery finishes earlier. A quarantined node stays alive to report the problem, but is never ready. A node whose member has failed is not ready either, until {@link FailedMember} stops it. */
     @Bean
     ServiceFace face(ShardSettings settings, GrpcLifecycle grpc, Engine engine, MemberDriver member, MetadataOwner owner) {
         return ServiceFace.node(
@@ -182,14 +177,11 @@ public class ShardNode {
                 () -> state(engine, member, owner));
     }
 
-    /**
-     * A node with a full disk still serves reads, and one bad collection keeps no other from being served: such a node is ready, and what
-     * it lacks is told beside that.
-     */
+    /** Returns the details for the readiness response. A node with a full disk still serves reads, and one failed collection does not affect the others. Such a node is ready, and these details describe what is degraded. */
     private static Map<String, Object> state(Engine engine, MemberDriver member, MetadataOwner owner) {
         String trouble = engine.health().trouble();
-        if (member.failure() != null) trouble = "this member of a shard group takes part no more, and its process ends to be started again: " + member.failure();
-        if (trouble == null && owner.ended()) trouble = "this owner of the cluster's metadata has stopped, see its log: restart the node";
+        if (member.failure() != null) trouble = "replication stopped after a fatal error, and the process will exit to be restarted: " + member.failure();
+        if (trouble == null && owner.ended()) trouble = "this node's metadata owner has stopped; check the log and restart the node";
         var state = new TreeMap<String, Object>();
         if (trouble != null) state.put("trouble", trouble);
         if (engine.quarantine() != null) return state;

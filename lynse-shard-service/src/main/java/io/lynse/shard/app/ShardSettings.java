@@ -14,22 +14,21 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * @param dataDir      where everything the node keeps lies; made when it does not exist
- * @param adoptCopy    whether the directory, if it is a copy of another node's, gets an identity of its own: {@code --adopt-copy}
- * @param diskSoftFree free space below which the node warns; null: a tenth of the disk, at most 10 GB
- * @param diskHardFree free space below which the node refuses what needs more; null: a twentieth of the disk, at most 2 GB
- * @param kernels      whether exact search uses our own vector kernels; false: Lucene's stock code, slower, with the same answers
- * @param warmUp       whether code is compiled in spare time after the start, before the first client needs it
- * @param logFollowerBytes log by which a follower may be behind and still have it kept, see {@link RetentionLimits}; null: the engine's default
- * @param logPinAge    how long a checkpoint stays pinned for a copy that nobody reports as done; null: the engine's default
- * @param catchUpMbPerSec megabytes per second that this node gives to all members together which it fills from its files; null: {@link CatchUpSettings}'
- * @param scrubMbPerSec megabytes per second of files and rows that are read again all the time, to find what the disk altered; 0: only
- *                     when members of a group differ; null: the engine's default
- * @param replicationTimeout a replica that takes no part of a write for so long is marked stale, and the write waits for it no more; 500 ms to 5 s
- * @param checksumInterval between two comparisons of the rows of a group's members
- * @param stopWait     how long a node that is stopped goes on while the cluster could not do without it: a primary whose replicas are all stale, an
- *                     owner of the metadata while another one is away. Nobody waits where no coordinator has looked for 30 s. Whoever restarts nodes
- *                     one after the other wants it; it is part of the time until the process is killed
+ * The settings of a shard node.
+ *
+ * @param dataDir the data directory, which is created if it does not exist
+ * @param adoptCopy whether a directory copied from another node gets a new node id ({@code --adopt-copy})
+ * @param diskSoftFree the free space below which the node warns; null for a tenth of the disk, at most 10 GB
+ * @param diskHardFree the free space below which the node rejects writes that need more space; null for a twentieth of the disk, at most 2 GB
+ * @param kernels whether exact search uses Lynse's SIMD kernels; if false, it uses Lucene's slower code with the same results
+ * @param warmUp whether the node uses spare CPU after startup to JIT-compile hot code before the first request
+ * @param logFollowerBytes how far a follower may lag and still have the log retained, see {@link RetentionLimits}; null for the engine's default
+ * @param logPinAge how long a checkpoint stays pinned for a copy that is never reported as complete; null for the engine's default
+ * @param catchUpMbPerSec the total rate in MB/s at which this node sends snapshots to other members; null for the default of {@link CatchUpSettings}
+ * @param scrubMbPerSec the rate of the background scrub in MB/s; 0 to scrub only when the checksums of members differ; null for the engine's default
+ * @param replicationTimeout how long a replica may make no progress on a write before it is marked stale and writes stop waiting for it; 500 ms to 5 s
+ * @param checksumInterval the time between two comparisons of the members' row checksums
+ * @param stopWait how long a stopping node keeps running while the cluster depends on it: as a primary whose replicas are all stale, or as a metadata owner while another owner is down. The node does not wait if no coordinator has probed it for 30 s. Use this for rolling restarts. The wait counts toward the supervisor's kill timeout.
  */
 @ConfigurationProperties("lynse")
 public record ShardSettings(
@@ -49,7 +48,7 @@ public record ShardSettings(
 
     public ShardSettings {
         if ((diskSoftFree == null) != (diskHardFree == null)) {
-            throw new IllegalArgumentException("lynse.disk-soft-free and lynse.disk-hard-free are given together or not at all");
+            throw new IllegalArgumentException("lynse.disk-soft-free and lynse.disk-hard-free must be set together");
         }
         if (diskSoftFree != null && diskHardFree != null) {
             var unused = new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes());

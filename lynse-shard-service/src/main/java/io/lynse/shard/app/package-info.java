@@ -1,4 +1,4 @@
-/** Main class, wiring and typed settings of a shard node. */
+/** The main class, wiring and typed settings of a shard node. */
 @NullMarked
 package io.lynse.shard.app;
 

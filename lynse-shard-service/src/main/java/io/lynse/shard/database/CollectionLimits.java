@@ -5,19 +5,21 @@ import io.lynse.error.LynseException;
 import io.lynse.model.CollectionStats;
 
 /**
- * How large a collection may grow (wire contract, section 3). A limit of 0 is none.
+ * The size limits of a collection. A limit of 0 means unlimited.
  *
- * @param vectorsMax     rows, tombstoned ones included
- * @param vectorBytesMax bytes of their vectors
+ * @param vectorsMax the maximum number of rows, including those with a tombstone
+ * @param vectorBytesMax the maximum total size of their vectors
  */
 public record CollectionLimits(long vectorsMax, long vectorBytesMax) {
 
     public static final CollectionLimits NONE = new CollectionLimits(0, 0);
 
     /**
-     * @param newRows        rows that a write would add
-     * @param vectorRowBytes bytes of one stored vector
-     * @throws LynseException InvalidArgument if they would not fit
+     * Checks that a write fits within the limits.
+     *
+     * @param newRows the number of rows that the write would add
+     * @param vectorRowBytes the size of one stored vector
+     * @throws LynseException InvalidArgument if a limit would be exceeded
      */
     void check(CollectionStats stats, long newRows, long vectorRowBytes) {
         long rows = stats.rows() + newRows;

@@ -14,7 +14,11 @@ public final class EngineBackend {
 
     private EngineBackend() {}
 
-    /** @param clock gives the order stamps of accepted rows; it is set ahead of every stored one here */
+    /**
+     * Creates the databases over an engine.
+     *
+     * @param clock supplies the order stamps of new rows; this constructor advances it past every stored stamp
+     */
     public static Backend create(Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
         clock.observe(engine.largestStamp());
         var entries = new OwnEntries(new StandaloneWriter(engine, membership));

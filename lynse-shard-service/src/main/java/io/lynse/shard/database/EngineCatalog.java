@@ -25,7 +25,7 @@ import java.util.Map;
 /** Reads the engine's catalog, and changes it by log entries. */
 final class EngineCatalog implements CatalogOperations {
 
-    private static final String DROPPED_NOT_RECREATED = "what was there is dropped, and nothing is in its place yet";
+    private static final String DROPPED_NOT_RECREATED = "the existing one was dropped, but its replacement has not been created";
 
     private final Engine engine;
     private final NodeMembership membership;
@@ -88,7 +88,7 @@ final class EngineCatalog implements CatalogOperations {
         requireDatabase(catalog, name.database());
         if (existing != null) {
             if (!dropIfExists) return requireSameElementType(existing, spec);
-            spec.requirePossible(); // before the old one is gone
+            spec.requirePossible(); // validate before the old collection is dropped
             dropCollection(name, deadline);
         }
         try {
@@ -108,7 +108,7 @@ final class EngineCatalog implements CatalogOperations {
         try {
             return OwnEntries.expect(CollectionChanged.class, entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline)).info();
         } catch (LynseException raced) {
-            // Another client was faster: what it created is opened.
+            // Another client created the collection first, so open that one.
             if (raced.error() instanceof LynseError.AlreadyExists) return requireSameElementType(describeCollection(name), spec);
             throw raced;
         }
@@ -144,7 +144,7 @@ final class EngineCatalog implements CatalogOperations {
         entries.apply(EntryType.UPDATE_COLLECTION, update.build(), deadline);
     }
 
-    /** A node must not have the key: with it the client would take the node for a cluster. */
+    /** A node must omit this key, because clients use it to detect a cluster. */
     @Override
     public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
         return IntegerRouting.ABSENT;

@@ -37,8 +37,9 @@ final class EngineMaintenance implements MaintenanceOperations {
     }
 
     /**
-     * The wish is recorded in the log, and carried out in the background. Searches are exact until it is.
-     * @throws LynseException OutcomeUnknown: the build goes on; Conflict: this node cannot build it
+     * Records the index setting in the log and waits for the background build. Searches are exact until the build completes.
+     *
+     * @throws LynseException OutcomeUnknown if the build is still running at the deadline, or Conflict if this node cannot build the index
      */
     @Override
     public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
@@ -56,7 +57,7 @@ final class EngineMaintenance implements MaintenanceOperations {
                 new LynseError.OutcomeUnknown("the index " + (mode == null ? "" : mode.text() + " ") + "is not built yet ("
                         + engine.indexState(collection).text() + "); the build goes on")));
         IndexState.Problem problem = state.problem();
-        if (state.phase() == IndexState.Phase.FAILED && problem != null) throw new LynseException(new LynseError.Conflict("no index is built, searches stay exact: " + problem.text()));
+        if (state.phase() == IndexState.Phase.FAILED && problem != null) throw new LynseException(new LynseError.Conflict("index not built; searches remain exact: " + problem.text()));
     }
 
     @Override
@@ -66,7 +67,7 @@ final class EngineMaintenance implements MaintenanceOperations {
         return OwnEntries.expect(RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline)).removed();
     }
 
-    /** What was acknowledged is in the forced log already; only a checkpoint has something left to do. */
+    /** Acknowledged writes are already fsynced in the log, so only a checkpoint has work to do. */
     @Override
     public void persist(CollectionName name, Durability durability, Deadline deadline) {
         catalog.describeCollection(name);

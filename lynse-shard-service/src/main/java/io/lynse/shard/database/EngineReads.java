@@ -37,7 +37,7 @@ final class EngineReads implements ReadOperations {
         return rows;
     }
 
-    /** The engine leaves out what it does not have; a client that names a row wants to hear of it. */
+    /** The engine skips missing rows, but a client that requests a row by id must get an error. */
     private static void requireAllFound(Ids wanted, Rows rows) {
         if (rows.size() == wanted.size()) return;
         var found = new HashSet<>(rows.ids().toList());

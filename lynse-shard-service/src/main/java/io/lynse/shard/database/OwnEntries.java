@@ -11,7 +11,7 @@ import io.lynse.storage.entry.Applied;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
 
-/** Log entries that this node makes itself, as long as it is its own authority. */
+/** Appends the log entries of a standalone node, which orders its own writes. */
 final class OwnEntries {
 
     private final EntryWriter writer;
@@ -20,12 +20,16 @@ final class OwnEntries {
         this.writer = writer;
     }
 
-    /** Appends an entry, waits until it is applied, and throws what it was refused for. */
+    /** Appends an entry and waits until it is applied. Throws the error if the entry is rejected. */
     Result apply(EntryType type, MessageLite message, Deadline deadline) {
         return apply(type, new BulkMessage(message), RequestMemory.unbounded(), deadline);
     }
 
-    /** @param memory where the entry lies, until it is applied: that may be after its request has given up */
+    /**
+     * Appends an entry that is encoded into request memory, and waits until it is applied.
+     *
+     * @param memory holds the entry until it is applied, which may be after the request has timed out
+     */
     Result apply(EntryType type, BulkMessage message, RequestMemory memory, Deadline deadline) {
         Result result = writer.write(EncodedEntry.of(type, message, memory), memory, deadline).result();
         if (result instanceof Applied.Refused(var error)) throw new LynseException(error);
@@ -34,6 +38,6 @@ final class OwnEntries {
 
     static <R extends Result> R expect(Class<R> type, Result result) {
         if (type.isInstance(result)) return type.cast(result);
-        throw new IllegalStateException("expected " + type.getSimpleName() + ", applied " + result);
+        throw new IllegalStateException("expected " + type.getSimpleName() + " but the apply result is " + result);
     }
 }

@@ -27,7 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Writes of rows, as entries of this node's own log. */
+/** Turns the row writes of a standalone node into log entries. */
 final class RowWrites implements WriteOperations {
 
     private final Engine engine;
@@ -53,13 +53,13 @@ final class RowWrites implements WriteOperations {
         if (batch.count() == 0) return Ids.NONE;
         checkBatch(collection, batch);
         RequestId request = key == null ? nameless() : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
-        // One that came before changes nothing, so it exceeds nothing.
+        // A retry changes nothing, so it cannot exceed a limit.
         if (key == null || !engine.knows(request)) checkLimits(collection, batch);
         BulkMessage rows = Wire.rowsEntry(collection.id(), batch, clock.next(), request);
         return OwnEntries.expect(RowsWritten.class, entries.apply(EntryType.WRITE_ROWS, rows, memory, deadline)).ids();
     }
 
-    /** Decided again when the entry is applied, but a refusal then is remembered, and takes the key. */
+    /** Validates a batch early. The same rules run at apply time, but a rejection there is cached and uses up the idempotency key. */
     private static void checkBatch(CollectionInfo collection, RowBatch batch) {
         int dimension = collection.dimension();
         int given = batch.vectors().dimension();
@@ -76,7 +76,7 @@ final class RowWrites implements WriteOperations {
         try {
             limits.check(stats, batch.count(), rowBytes);
         } catch (LynseException exceeded) {
-            // Rows that an upsert replaces take no room; looking them up is worth it only here, at the limit.
+            // Rows that an upsert replaces need no capacity. Looking them up is worth the cost only at the limit.
             if (batch.kind() == WriteKind.ADD) throw exceeded;
             limits.check(stats, newRows(collection.id(), batch), rowBytes);
         }
@@ -97,7 +97,7 @@ final class RowWrites implements WriteOperations {
         entries.apply(EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request), deadline);
     }
 
-    /** Of a request that has no key. */
+    /** Returns a random id for a request without an idempotency key. */
     private static RequestId nameless() {
         UUID id = UUID.randomUUID();
         byte[] bytes = ByteBuffer.allocate(RequestId.WRITE_ID_BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();

@@ -11,14 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waits for an appended entry. Once appended it may be found later, whatever happens to the wait: so a wait that fails is "unknown". */
+/** Waits for an appended entry to be applied. An appended entry may still take effect after the wait fails, so a failed wait is reported as an unknown outcome. */
 final class AppliedWait {
 
     private AppliedWait() {}
 
     /**
-     * Submits an entry whose bytes lie in a request's memory, which is kept until the engine has no more use for them.
-     * @return what was submitted
+     * Submits an entry whose bytes are in request memory, and retains that memory until the engine no longer needs it.
+     *
+     * @return the future of the submitted entry
      */
     static CompletableFuture<Applied> retaining(RequestMemory memory, Supplier<CompletableFuture<Applied>> submit) {
         memory.retain();
@@ -32,12 +33,16 @@ final class AppliedWait {
         return applied.whenComplete((done, failed) -> memory.release());
     }
 
-    /** @throws LynseException what the engine said; OutcomeUnknown at the deadline or when the wait was cut short */
+    /**
+     * Waits for the result of an entry.
+     *
+     * @throws LynseException the engine's error, or OutcomeUnknown if the deadline passes or the wait is interrupted
+     */
     static Applied until(CompletableFuture<Applied> applied, Deadline deadline) {
         try {
             return applied.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            throw new LynseException(new LynseError.OutcomeUnknown("the write was not confirmed within its deadline; it may be done later"), late);
+            throw new LynseException(new LynseError.OutcomeUnknown("the write was not confirmed before its deadline; it may still be applied"), late);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new LynseException(new LynseError.OutcomeUnknown("the node stopped before the write was confirmed"), stopped);

@@ -6,20 +6,24 @@ import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
 import java.nio.ByteBuffer;
 
-/** An entry on its way to the log: (type, version, bytes). */
+/** An encoded entry that has not been appended to the log yet. */
 public record EncodedEntry(int type, int version, ByteBuffer payload) {
 
-    /** The version of every entry this build writes and understands. */
+    /** The entry version that this build reads and writes. */
     public static final int VERSION = 1;
 
-    /** @param memory where the entry lies */
+    /**
+     * Encodes an entry.
+     *
+     * @param memory the request memory from which the payload is allocated
+     */
     public static EncodedEntry of(EntryType type, BulkMessage message, RequestMemory memory) {
         ByteBuffer payload = memory.allocate(message.size());
         message.writeTo(payload);
         return new EncodedEntry(type.getNumber(), VERSION, payload.flip());
     }
 
-    /** An entry on the heap, of any size. */
+    /** Encodes an entry without a memory limit. */
     public static EncodedEntry of(EntryType type, MessageLite message) {
         return of(type, new BulkMessage(message), RequestMemory.unbounded());
     }

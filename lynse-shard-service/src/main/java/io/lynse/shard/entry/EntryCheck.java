@@ -31,16 +31,17 @@ public final class EntryCheck {
     private EntryCheck() {}
 
     /**
-     * The entry as it is to be appended. Its bytes are read here and nowhere else.
-     * @throws LynseException InvalidArgument naming what is wrong
+     * Parses and validates an entry. This is the only place where its bytes are parsed.
+     *
+     * @throws LynseException InvalidArgument that names the invalid field
      */
     public static ParsedEntry parsed(EncodedEntry entry) {
         if (entry.version() != EncodedEntry.VERSION) {
-            throw refused("entry_version", "entries of version " + entry.version() + " are not known to this version of the node");
+            throw refused("entry_version", "entry version " + entry.version() + " is not supported by this node");
         }
         EntryType type = EntryType.forNumber(entry.type());
         if (type == null || type == EntryType.ENTRY_TYPE_UNSPECIFIED) {
-            throw refused("entry_type", "entries of type " + entry.type() + " are not known to this version of the node");
+            throw refused("entry_type", "entry type " + entry.type() + " is not supported by this node");
         }
         var parsed = EntryDecoder.parse(entry.type(), entry.version(), entry.payload());
         check(parsed);
@@ -52,9 +53,9 @@ public final class EntryCheck {
      * @throws LynseException InvalidArgument if the entry creates a collection without an id
      */
     static void requireReplicable(ParsedEntry parsed) {
-        // Fine on a node of its own, but the members of a group would each choose one.
+        // A standalone node may generate the id, but the members of a group could each choose a different one.
         if (parsed.decoded().entry() instanceof CreateCollection create && create.id() == null) {
-            throw refused("collection_id", "a collection id must be given");
+            throw refused("collection_id", "a collection id is required");
         }
     }
 
@@ -64,19 +65,19 @@ public final class EntryCheck {
             case Malformed(var error) -> throw new LynseException(error);
             case WriteRows(_, RowBatch batch, long clock) -> {
                 require(writeId);
-                if (clock <= 0) throw refused("stamps", "a write carries the clock of whoever accepted it");
+                if (clock <= 0) throw refused("stamps", "a write must carry the clock value of the server that accepted it");
                 if (batch.count() == 0) throw refused("vectors", "vectors cannot be empty");
-                if (batch.ids() == null && batch.kind() == WriteKind.UPSERT) throw refused("ids", "an upsert names its ids");
+                if (batch.ids() == null && batch.kind() == WriteKind.UPSERT) throw refused("ids", "an upsert requires ids");
             }
             case MarkRows _, ClaimKey _ -> require(writeId);
-            case SumRows _ -> throw refused("entry_type", "the primary alone has the rows summed up");
+            case SumRows _ -> throw refused("entry_type", "only the primary may append a checksum entry");
             case DropDatabase(String database, _) -> Names.database(database);
             case CreateDatabase _, CreateCollection _, DropCollection _, UpdateCollection _, Compact _ -> {}
         }
     }
 
     private static void require(WriteId writeId) {
-        if (writeId.equals(WriteId.NONE)) throw refused("write_id", "a write id has 16 bytes, and not only zeros");
+        if (writeId.equals(WriteId.NONE)) throw refused("write_id", "a write id must have 16 bytes and must not be all zeros");
     }
 
     private static LynseException refused(String field, String reason) {

@@ -10,12 +10,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for an index that is built in the background. The build does not depend on anybody waiting. */
+/** Waits for a background index build. The build continues whether or not a caller waits. */
 public final class IndexWait {
 
     private IndexWait() {}
 
-    /** @return the state when it was decided; empty: not by the deadline */
+    /** Returns the final index state, or empty if the build is still running at the deadline. */
     public static Optional<IndexState> until(CompletableFuture<IndexState> built, Deadline deadline) {
         try {
             return Optional.of(built.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
@@ -23,9 +23,9 @@ public final class IndexWait {
             return Optional.empty();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("the node is stopping; the build goes on when it starts again"), stopped);
+            throw new LynseException(new LynseError.OutcomeUnknown("the node is stopping; the build resumes after the restart"), stopped);
         } catch (ExecutionException failed) {
-            throw new IllegalStateException("nothing fails this future", failed.getCause());
+            throw new IllegalStateException("the index build future failed unexpectedly", failed.getCause());
         }
     }
 }

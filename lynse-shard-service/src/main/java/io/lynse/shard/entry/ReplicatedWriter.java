@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Submits one request of a coordinator to the replication protocol of this node's shard group. */
 public final class ReplicatedWriter extends EntryWriter {
 
-    /** Done once more, a write might undo newer ones. */
+    /** The reply to a retry that is outside the deduplication window. Applying it again could undo newer writes. */
     private static final Applied OUTSIDE_DEDUPLICATION_WINDOW = new Applied(Lsn.NONE, new Applied.Refused(
-            new LynseError.OutcomeUnknown("it came again after so many other writes that nobody knows whether it was done")));
+            new LynseError.OutcomeUnknown("Write outcome unknown: the retry is outside the deduplication window. Read the rows to check.")));
 
     private final Engine engine;
     private final MemberDriver member;

@@ -11,21 +11,22 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** An answer that may be larger than one message, sent in chunks of at most 1 MiB, {@linkplain PacedReply as the caller reads them}. */
+/** Sends a response that may exceed one message in chunks of at most 1 MiB, {@linkplain PacedReply with flow control}. */
 final class ChunkedReply {
 
     private static final int CHUNK_BYTES_MAX = 1 << 20;
 
     private final PacedReply<Chunk> call;
 
-    /** Must be made before the method that serves the call returns. */
+    /** Must be called before the service method returns. */
     ChunkedReply(StreamObserver<Chunk> reply) {
         this.call = new PacedReply<>(reply);
     }
 
     /**
-     * Makes the answer and sends it; a failure to make it ends the call with that error.
-     * @param memory in which the answer lies; closed when it is sent
+     * Builds the response and sends it. If building it fails, the call ends with that error.
+     *
+     * @param memory holds the response, and is closed after sending
      */
     void send(Executor executor, RequestMemory memory, Supplier<BulkMessage> answer) {
         executor.execute(Context.current().wrap(() -> {
@@ -34,11 +35,11 @@ final class ChunkedReply {
                 message.writeTo(new ChunkStream(message.size(), CHUNK_BYTES_MAX, this::emit));
                 call.complete();
             } catch (IOException gone) {
-                // The caller went away or its deadline has passed: there is nobody to tell.
+                // The caller disconnected or its deadline passed, so there is no one to notify.
             } catch (RuntimeException failure) {
                 call.fail(failure);
-            } catch (Error fatal) { // such as memory outside the heap that ran out; the caller would wait until its deadline
-                call.fail(new IllegalStateException("an answer could not be made", fatal));
+            } catch (Error fatal) { // for example out of direct memory; otherwise the caller would wait until its deadline
+                call.fail(new IllegalStateException("failed to build the response", fatal));
                 throw fatal;
             }
         }));

@@ -12,9 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gathers a request that comes in chunks, within its memory. One call, one thread at a time, as gRPC delivers it.
- */
+/** Assembles a chunked request in request memory. An instance serves one call, and gRPC invokes it from one thread at a time. */
 final class ChunkedRequest implements StreamObserver<Chunk> {
 
     private static final int FIRST_BYTES = 64 * 1024;
@@ -26,12 +24,13 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
     private @Nullable ByteBuffer bytes;
     private boolean over;
 
-    /** The whole request, and the memory in which it lies, which its consumer closes. */
+    /** The complete request and the memory that holds it. The consumer must close the memory. */
     record Gathered(ByteBuffer bytes, RequestMemory memory) {
 
         /**
-         * Takes the message apart without copying its large field.
-         * @throws LynseException InvalidArgument if the bytes are no such message
+         * Parses the message without copying its large field.
+         *
+         * @throws LynseException InvalidArgument if the bytes are not a valid message
          */
         <M> Parsed<M> parsed(Parser<M> parser, int largeField) {
             try {
@@ -43,12 +42,18 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
         }
     }
 
-    /** @param large a view of the field that is not in the message */
+    /**
+     * A parsed message and its large field.
+     *
+     * @param large a view of the field that was excluded from the message
+     */
     record Parsed<M>(M message, ByteBuffer large) {}
 
     /**
-     * @param whole  called once when everything has come
-     * @param failed called once when the request cannot be taken
+     * Creates an observer for one request.
+     *
+     * @param whole called once when the request is complete
+     * @param failed called once if the request is rejected
      */
     ChunkedRequest(RequestMemory memory, long bytesMax, Consumer<Gathered> whole, Consumer<RuntimeException> failed) {
         this.memory = memory;

@@ -5,10 +5,10 @@ import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import java.util.function.Function;
 
-/** By what this node and the others know each other. */
+/** The API keys and TLS settings with which this node and its peers authenticate each other. */
 public record Credentials(ApiKeys keys, Tls tls) {
 
-    /** As {@link NodeChannels#bearing}. */
+    /** Returns a factory of authenticated channels, see {@link NodeChannels#bearing}. */
     public Function<String, ManagedChannel> channels() {
         return NodeChannels.bearing(keys.own(), tls);
     }

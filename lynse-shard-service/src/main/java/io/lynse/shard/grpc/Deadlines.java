@@ -13,10 +13,7 @@ import io.lynse.model.Deadline;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Every call of the data path says how long its caller waits: one without a deadline could hold threads and bytes for ever.
- * Only these are asked; health checks and reflection come from tools that may not set one.
- */
+/** Rejects data path calls that have no deadline, because they could hold threads and memory forever. Health checks and reflection are exempt, because tools may not set a deadline. */
 final class Deadlines implements ServerInterceptor {
 
     @Override
@@ -28,7 +25,11 @@ final class Deadlines implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    /** The deadline of the call that is being served. @throws LynseException InvalidArgument if it has none */
+    /**
+     * Returns the deadline of the current call.
+     *
+     * @throws LynseException InvalidArgument if the call has none
+     */
     static Deadline current() {
         io.grpc.Deadline deadline = Context.current().getDeadline();
         if (deadline == null) throw new LynseException(LynseError.invalid("deadline", "a call must carry a deadline"));

@@ -11,17 +11,25 @@ import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.wire.v1.ReadFence;
 import org.jspecify.annotations.Nullable;
 
-/** The fence of a message. */
+/** Decodes the fencing fields of a request: shard group, epoch, consistency and lease. */
 final class Fences {
 
     private Fences() {}
 
-    /** @throws io.lynse.error.LynseException InvalidArgument if it names no group */
+    /**
+     * Decodes the fence of a write.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if it names no group
+     */
     static Fence fence(io.lynse.wire.v1.Fence fence) {
         return fence(fence.getGroup(), fence.getPrimaryEpoch());
     }
 
-    /** As above. */
+    /**
+     * Decodes the fence of a read.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if it names no group
+     */
     static Fence fence(ReadFence fence) {
         return fence(fence.getGroup(), fence.getPrimaryEpoch());
     }
@@ -30,7 +38,11 @@ final class Fences {
         return Replies.decoded("fence", () -> new Fence(new ShardGroupId(group), new Epoch(epoch)));
     }
 
-    /** @throws io.lynse.error.LynseException InvalidArgument if it is of a newer version */
+    /**
+     * Decodes the consistency level of a read.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if this version does not know the level
+     */
     static Consistency consistency(ReadFence fence) {
         return switch (fence.getConsistency()) {
             case DEFAULT -> Consistency.DEFAULT;
@@ -40,12 +52,16 @@ final class Fences {
         };
     }
 
-    /** How far the group was committed before the first attempt of a write that comes again; null: none before is open. */
+    /** Returns the group's commit LSN from before the first attempt of a retried write, or null if no earlier attempt is in doubt. */
     static @Nullable Lsn since(io.lynse.wire.v1.Fence fence) {
         return fence.hasRepeatSince() ? Replies.decoded("repeat_since", () -> new Lsn(fence.getRepeatSince())) : null;
     }
 
-    /** The lease under which it was decided; null: under none. @throws io.lynse.error.LynseException InvalidArgument */
+    /**
+     * Returns the coordinator lease under which the request was issued, or null if there is none.
+     *
+     * @throws io.lynse.error.LynseException InvalidArgument if the lease epoch is invalid
+     */
     static @Nullable LeaseEpoch lease(io.lynse.wire.v1.Fence fence) {
         return fence.hasUnderLease() ? Replies.decoded("under_lease", () -> new LeaseEpoch(fence.getUnderLease())) : null;
     }

@@ -34,11 +34,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Calls of the {@code CheckpointFiles} service of other members, over one channel each. */
+/** Fetches snapshots from other members through the {@code CheckpointFiles} service, with one channel per member. */
 public final class FileCalls implements Givers, AutoCloseable {
 
-    private static final Duration HOLD_DEADLINE = Duration.ofMinutes(2); // the giver writes what it has not in files
-    private static final Duration FETCH_DEADLINE = Duration.ofSeconds(30); // what came until then counts
+    private static final Duration HOLD_DEADLINE = Duration.ofMinutes(2); // the source must flush its memtables first
+    private static final Duration FETCH_DEADLINE = Duration.ofSeconds(30); // data received before the deadline is kept
     private static final Duration SHORT_DEADLINE = Duration.ofSeconds(5);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -46,17 +46,21 @@ public final class FileCalls implements Givers, AutoCloseable {
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** @param connect opens a channel to {@code host:port}, with the cluster's key */
+    /**
+     * Creates the client.
+     *
+     * @param connect opens an authenticated channel to {@code host:port}
+     */
     public FileCalls(NodeId self, Function<String, ManagedChannel> connect) {
         this.self = self;
         this.connect = connect;
     }
 
     /**
-     * The member at an address as one that gives its files.
+     * Returns the snapshot source at an address.
      *
-     * @param address {@code host:port} of its gRPC
-     * @param fence   the epoch in which it is the primary
+     * @param address {@code host:port} of the member's gRPC listener
+     * @param fence the epoch in which that member is the primary
      */
     public Giver at(String address, Fence fence) {
         return new Calls(() -> CheckpointFilesGrpc.newBlockingStub(channels.computeIfAbsent(address, connect)), fence, self);
@@ -98,7 +102,7 @@ public final class FileCalls implements Givers, AutoCloseable {
                     files.add(new CheckpointFile(file.getPath(), file.getBytes(), file.getSummedBytes(), file.getCrc32()));
                 }
             }
-            if (files.size() != count) throw new IllegalArgumentException("the list has " + files.size() + " of " + count + " files");
+            if (files.size() != count) throw new IllegalArgumentException("the snapshot manifest lists " + files.size() + " of " + count + " files");
             return new Held(id, new CheckpointList(new Lsn(lsn), files));
         }
 
@@ -112,11 +116,11 @@ public final class FileCalls implements Givers, AutoCloseable {
                 told(() -> take(within(FETCH_DEADLINE).fetch(request.build()), pieces));
             } finally {
                 context.detach(before);
-                context.cancel(null); // whoever takes the pieces may want no more
+                context.cancel(null); // ends the stream if the consumer stopped early
             }
         }
 
-        /** @return whether all came */
+        /** Passes the received chunks to the consumer, and returns whether all arrived before the deadline. */
         private static boolean take(Iterator<FilePiece> coming, Pieces pieces) {
             boolean any = false;
             try {
@@ -127,7 +131,7 @@ public final class FileCalls implements Givers, AutoCloseable {
                 }
                 return true;
             } catch (StatusRuntimeException ended) {
-                if (any && ended.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) return false; // a slow giver, or many takers
+                if (any && ended.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) return false; // the source is slow or serves many receivers
                 throw ended;
             }
         }
@@ -151,7 +155,7 @@ public final class FileCalls implements Givers, AutoCloseable {
                 return call.get();
             } catch (StatusRuntimeException failed) {
                 String reason = failed.getStatus().getDescription() == null ? failed.getStatus().getCode().name() : failed.getStatus().getDescription();
-                throw new LynseException(GrpcErrors.fromGrpc(failed).orElse(new LynseError.Unavailable("the giver does not answer: " + reason, RETRY_AFTER)), failed);
+                throw new LynseException(GrpcErrors.fromGrpc(failed).orElse(new LynseError.Unavailable("the snapshot source is not responding: " + reason, RETRY_AFTER)), failed);
             }
         }
     }

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The {@code CheckpointFiles} service: this node gives its files to others. */
+/** The {@code CheckpointFiles} service, which serves snapshots of this node to other members. */
 final class FilesService extends CheckpointFilesGrpc.CheckpointFilesImplBase {
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -40,9 +40,11 @@ final class FilesService extends CheckpointFilesGrpc.CheckpointFilesImplBase {
     private final Executor executor;
 
     /**
-     * @param leading  refuses a fence of another epoch than the one that this node is the primary of
-     * @param rate     of all takers together
-     * @param executor for answers in several messages
+     * Creates the service.
+     *
+     * @param leading rejects a fence unless this node is the primary in its epoch
+     * @param rate the rate limit, shared by all receivers
+     * @param executor runs the streaming responses
      */
     FilesService(GivenFiles given, Consumer<Fence> leading, RateLimit rate, Executor executor) {
         this.given = given;
@@ -80,7 +82,7 @@ final class FilesService extends CheckpointFilesGrpc.CheckpointFilesImplBase {
         send(out, () -> {
             long bytes = 0;
             for (WantedBytes wanted : request.getWantedList()) {
-                // As unsigned as they are on the wire, a sum might not be one.
+                // The lengths are unsigned on the wire, so check each one before summing to prevent an overflow.
                 if (wanted.getBytes() < 0 || wanted.getBytes() > FileFetch.BYTES_AT_ONCE) throw tooMuch();
                 bytes += wanted.getBytes();
                 if (bytes > FileFetch.BYTES_AT_ONCE) throw tooMuch();
@@ -90,16 +92,16 @@ final class FilesService extends CheckpointFilesGrpc.CheckpointFilesImplBase {
     }
 
     private static LynseException tooMuch() {
-        return new LynseException(LynseError.invalid("wanted", "at most " + FileFetch.BYTES_AT_ONCE + " bytes are given at once"));
+        return new LynseException(LynseError.invalid("wanted", "a fetch may request at most " + FileFetch.BYTES_AT_ONCE + " bytes"));
     }
 
     private void send(String id, WantedBytes wanted, PacedReply<FilePiece> out) throws IOException, InterruptedException {
         long end = wanted.getOffset() + wanted.getBytes();
         for (long at = wanted.getOffset(); at < end; ) {
-            GivenCheckpoint checkpoint = given.find(id).checkpoint(); // each piece counts as a sign of life
+            GivenCheckpoint checkpoint = given.find(id).checkpoint(); // each chunk renews the lease
             ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, end - at));
             checkpoint.read(wanted.getFile(), at, piece);
-            if (!piece.flip().hasRemaining()) throw new LynseException(LynseError.invalid("bytes", "the file ends at " + at));
+            if (!piece.flip().hasRemaining()) throw new LynseException(LynseError.invalid("bytes", "the file ends at byte " + at));
             Thread.sleep(rate.take(piece.remaining()));
             out.send(FilePiece.newBuilder().setFile(wanted.getFile()).setOffset(at).setData(UnsafeByteOperations.unsafeWrap(piece)).build());
             at += piece.remaining();
@@ -128,7 +130,7 @@ final class FilesService extends CheckpointFilesGrpc.CheckpointFilesImplBase {
                 sending.run();
                 out.complete();
             } catch (IOException gone) {
-                // The caller went away or its deadline has passed: there is nobody to tell.
+                // The caller disconnected or its deadline passed, so there is no one to notify.
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException failure) {

@@ -37,10 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The node's gRPC listener: the data path, the cluster's metadata, health and reflection. The data path alone is there for this process, too:
- * {@link HttpCalls} brings calls in from the HTTP port. Started and stopped once.
- */
+/** The node's gRPC listener for the data path, the cluster metadata, health checks and reflection. The data path is also served in-process, for the calls that {@link HttpCalls} forwards from the HTTP port. An instance is started and stopped once. */
 public final class GrpcServer {
 
     private static final Duration KEEP_ALIVE_LEAST = Duration.ofSeconds(5);
@@ -73,7 +70,7 @@ public final class GrpcServer {
                 .executor(calls)
                 .callExecutor(new ControlFirst())
                 .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
-                // Coordinators and other nodes ask whether a connection that carries nothing is still one.
+                // Coordinators and other nodes send keepalive pings on idle connections.
                 .permitKeepAliveTime(KEEP_ALIVE_LEAST.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addService(ServerInterceptors.interceptForward(shard, key, new Deadlines(), stale))
@@ -85,7 +82,7 @@ public final class GrpcServer {
                 .addService(health.getHealthService())
                 .build();
         String name = InProcessServerBuilder.generateName();
-        // The HTTP port has asked for the key.
+        // The HTTP layer has already checked the API key.
         this.local = InProcessServerBuilder.forName(name).executor(calls).addService(ServerInterceptors.interceptForward(shard, new Deadlines(), stale)).build();
         this.toLocal = InProcessChannelBuilder.forName(name).executor(calls).build();
     }
@@ -98,9 +95,10 @@ public final class GrpcServer {
     }
 
     /**
-     * Serves from now on, and listens on the network unless the settings say otherwise.
-     * @param memories gives each call its own
-     * @throws IOException if the port is taken
+     * Starts serving, and listens on the network unless the settings disable it.
+     *
+     * @param memories creates the request memory of each call
+     * @throws IOException if the port is in use
      */
     public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories,
             GrpcSettings settings, CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, String version, InetSocketAddress address) throws IOException {
@@ -116,27 +114,27 @@ public final class GrpcServer {
         return place == null ? null : place.view().clusterId();
     }
 
-    /** To the data path of this node, without a network or a key. */
+    /** Returns an in-process channel to this node's data path, which needs no API key. */
     Channel local() {
         return toLocal;
     }
 
-    /** Calls since the start that were refused because their caller knew an earlier primary only. */
+    /** Returns the number of calls rejected since startup because they carried an old epoch. */
     public long staleCalls() {
         return stale.count();
     }
 
-    /** The port it really listens on; -1: on none. */
+    /** Returns the bound port, or -1 if the server is not listening. */
     public int port() {
         return server.getPort();
     }
 
-    /** Takes no new calls, lets those under way end for a while, then cuts them off. */
+    /** Stops accepting calls, waits up to the timeout for running calls, and then cancels them. */
     public void stop(Duration patience) {
         health.enterTerminalState();
         owners.endWatches();
         server.shutdown();
-        if (!member.leadsOthers()) replication.endCalls(); // by the same calls replicas acknowledge what is under way
+        if (!member.leadsOthers()) replication.endCalls(); // a primary keeps them open, because replicas acknowledge in-flight writes over them
         local.shutdown();
         try {
             if (!server.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -146,7 +144,7 @@ public final class GrpcServer {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
-        // Its calls had as long.
+        // In-process calls have had the same grace period.
         local.shutdownNow();
         toLocal.shutdownNow();
         calls.shutdown();
@@ -155,10 +153,7 @@ public final class GrpcServer {
         givenFiles.close();
     }
 
-    /**
-     * Raft, what is asked of its group, and what members tell each other have threads of their own: virtual ones are not sliced, so behind calls that compute heartbeats would
-     * wait.
-     */
+    /** Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls. */
     private final class ControlFirst implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {

@@ -7,12 +7,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The data path's listener. The defaults are here and nowhere else.
+ * The settings of the gRPC listener. Defaults are defined only here.
  *
- * @param enabled       false: no listener ({@code LYNSE_DISABLE_INTERNAL_RPC}); a coordinator's calls come by HTTP, those of other nodes not at all
- * @param port          0: any free one; -1: by the port rule, from the HTTP port
- * @param entryBytesMax largest log entry and largest batch of queries of one call; null: what one buffer holds, 2 GB. What all calls
- *                      hold together is bounded with the HTTP requests ({@code lynse.http.request-memory}, {@code -heap})
+ * @param enabled if false, there is no listener ({@code LYNSE_DISABLE_INTERNAL_RPC}); coordinators then call over HTTP, and other nodes cannot call at all
+ * @param port the port; 0 for any free port, or -1 to derive it from the HTTP port
+ * @param entryBytesMax the size limit of a log entry or query batch in one call; null for the size of one buffer, 2 GB. The total memory of all calls shares a budget with HTTP requests ({@code lynse.http.request-memory}, {@code -heap}).
  */
 @ConfigurationProperties("lynse.grpc")
 public record GrpcSettings(
@@ -25,7 +24,7 @@ public record GrpcSettings(
         if (entryBytesMax != null && entryBytesMax.toBytes() < 1) throw new IllegalArgumentException("lynse.grpc.entry-bytes-max must be above 0: " + entryBytesMax);
     }
 
-    /** Bytes of one entry or batch of queries. */
+    /** Returns the effective size limit of one entry or query batch. */
     public long entryBytes() {
         return entryBytesMax == null ? RequestMemory.BLOCK_BYTES_MAX : Math.min(entryBytesMax.toBytes(), RequestMemory.BLOCK_BYTES_MAX);
     }

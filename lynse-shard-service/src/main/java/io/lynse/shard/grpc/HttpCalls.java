@@ -30,11 +30,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code Shard} service over HTTP/1.1, for coordinators that do not reach this node's gRPC port ({@link GrpcWeb}). It only carries: what comes
- * in goes to the same service as the calls of that port, with the same messages, fences, write ids and deadlines, and the
- * same answers go out. A call that failed has an HTTP status too, for whoever looks at logs and metrics.
+ * Serves the {@code Shard} service over HTTP/1.1, for coordinators that cannot reach this node's gRPC port ({@link GrpcWeb}). It is only a transport: calls reach the same service with the same messages, fences, write ids and deadlines, and get the same responses. A failed call also gets an HTTP status, for logs and metrics.
  *
- * <p>Nothing else comes in here: replication and Raft keep calls open in both directions, which HTTP/1.1 cannot.
+ * <p>No other service is available here. Replication and Raft need bidirectional streams, which HTTP/1.1 does not support.
  */
 public final class HttpCalls extends HttpServlet {
 
@@ -43,7 +41,11 @@ public final class HttpCalls extends HttpServlet {
 
     private final transient Supplier<@Nullable GrpcServer> node;
 
-    /** @param node gives null until it serves */
+    /**
+     * Creates the servlet.
+     *
+     * @param node supplies the server, or null until it has started
+     */
     public HttpCalls(Supplier<@Nullable GrpcServer> node) {
         this.node = node;
     }
@@ -71,7 +73,7 @@ public final class HttpCalls extends HttpServlet {
                 send(method, in, call);
                 answer(method, call, response.getOutputStream());
             } catch (IOException | RuntimeException broken) {
-                call.cancel("it cannot be carried on", broken);
+                call.cancel("failed to relay the call over HTTP", broken);
                 throw broken;
             }
         } catch (StatusException failed) {
@@ -90,7 +92,7 @@ public final class HttpCalls extends HttpServlet {
         Duration timeout = timeout(request.getHeader(GrpcWeb.TIMEOUT));
         GrpcServer serving = node.get();
         if (serving == null) throw new LynseException(new LynseError.Unavailable("the node is starting", Duration.ofMillis(200)));
-        // As a stream of messages, whatever it is: a call with one message is not told when the other side takes it, and would wait for ever.
+        // Treat every method as streaming. A unary call gets no readiness notification, so a blocking write would wait forever.
         return ClientCalls.blockingBidiStreamingCall(
                 serving.local(), method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(), CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
@@ -104,12 +106,12 @@ public final class HttpCalls extends HttpServlet {
         }
     }
 
-    /** Message by message, as the service takes them; a call that has ended takes no more. */
+    /** Forwards the request messages with flow control, and stops if the call has ended. */
     private static <Q, A> void send(MethodDescriptor<Q, A> method, InputStream in, BlockingClientCall<Q, A> call) throws InterruptedException, StatusException {
         int sent = 0;
         for (Frame next = next(in); next != null; next = next(in)) {
-            if (next.trailers()) throw refused("body", "a request has no trailers");
-            if (++sent > 1 && method.getType().clientSendsOneMessage()) throw refused("body", "this call has one message");
+            if (next.trailers()) throw refused("body", "a request must not have trailers");
+            if (++sent > 1 && method.getType().clientSendsOneMessage()) throw refused("body", "this method accepts only one message");
             if (!call.write(message(method, next))) return;
         }
         if (sent == 0 && method.getType().clientSendsOneMessage()) throw refused("body", "the message is missing");
@@ -143,7 +145,7 @@ public final class HttpCalls extends HttpServlet {
     }
 
     private static void end(InputStream in, HttpServletResponse response, Status status, Exception failure) throws IOException {
-        // Who is still sending hears nothing before all is sent, and takes a connection that is cut for an outcome that nobody knows.
+        // Drain the request first. A client that is still sending reads no response, and treats a closed connection as an unknown outcome.
         in.transferTo(OutputStream.nullOutputStream());
         if (!response.isCommitted()) {
             response.resetBuffer();
@@ -152,7 +154,7 @@ public final class HttpCalls extends HttpServlet {
         Frame.end(status, Status.trailersFromThrowable(failure)).write(response.getOutputStream());
     }
 
-    /** Of what gRPC itself says. */
+    /** Maps a status that gRPC itself produced to an HTTP status. */
     private static int httpStatus(Status status) {
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> 504;

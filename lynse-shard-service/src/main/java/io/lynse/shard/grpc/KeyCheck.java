@@ -10,7 +10,7 @@ import io.lynse.error.LynseError;
 import io.lynse.http.auth.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a call pass only with {@code authorization: Bearer KEY}, where the node has a key. */
+/** Requires {@code authorization: Bearer KEY} on every call if the node has an API key. */
 final class KeyCheck implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

@@ -15,36 +15,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** How a node reaches another one. */
+/** Creates gRPC channels to other nodes. */
 public final class NodeChannels {
 
     private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2); // a machine that is gone says nothing
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(2); // an unreachable machine never responds
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
     private static final Duration KEEP_ALIVE_PATIENCE = Duration.ofSeconds(3);
 
     private NodeChannels() {}
 
     /**
-     * {@code host:port} of a node's gRPC, by the port rule.
-     * @param uri {@code http://host:port} or {@code https://host:port}, as the metadata names members
-     * @throws IllegalArgumentException if it names no host and port
+     * Returns {@code host:port} of a node's gRPC listener, which is derived from its HTTP port.
+     *
+     * @param uri {@code http://host:port} or {@code https://host:port}, as stored in the metadata
+     * @throws IllegalArgumentException if the URI lacks a host or port
      */
     static String address(String uri) {
         URI parsed = URI.create(uri);
-        if (parsed.getHost() == null || parsed.getPort() < 0) throw new IllegalArgumentException("not the address of a node: " + uri);
+        if (parsed.getHost() == null || parsed.getPort() < 0) throw new IllegalArgumentException("node address must have a host and a port: " + uri);
         return parsed.getHost() + ":" + GrpcPort.of(parsed.getPort());
     }
 
-    /** An IPv6 address has brackets, which may not stand in a path. */
+    /** Escapes the brackets of an IPv6 address, which are not allowed in a URI path. */
     static String target(String address) {
         return "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
     }
 
     /**
-     * Opens channels to {@code host:port} of other nodes' gRPC; each connects at its first call.
-     * @param apiKey sent with every call; null: none
-     * @param tls    where this node shows a certificate, all of its cluster do
+     * Returns a factory of channels to the gRPC {@code host:port} of other nodes. A channel connects on its first call.
+     *
+     * @param apiKey sent with every call, or null
+     * @param tls the TLS settings; if this node has a certificate, all nodes of its cluster are assumed to have one
      */
     public static Function<String, ManagedChannel> bearing(@Nullable String apiKey, Tls tls) {
         ChannelCredentials credentials = tls.certified() ? tls.client() : InsecureChannelCredentials.create();
@@ -53,7 +55,7 @@ public final class NodeChannels {
                     .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(CONNECT_MAX.toMillis()))
                     .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                     .keepAliveTimeout(KEEP_ALIVE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                    .keepAliveWithoutCalls(true); // lines between owners are silent until an election, and must work then
+                    .keepAliveWithoutCalls(true); // channels between metadata owners are idle until an election, and must work then
             if (apiKey != null) {
                 var headers = new Metadata();
                 headers.put(AUTHORIZATION, "Bearer " + apiKey);

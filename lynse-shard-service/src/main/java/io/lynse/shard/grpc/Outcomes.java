@@ -13,7 +13,7 @@ import io.lynse.wire.v1.RowsMarked;
 import io.lynse.wire.v1.RowsWritten;
 import io.lynse.wire.v1.WriteReply;
 
-/** What applying did, as the answer of a write. */
+/** Converts an apply result to the reply of a write call. */
 final class Outcomes {
 
     private Outcomes() {}
@@ -21,7 +21,7 @@ final class Outcomes {
     static WriteReply reply(Applied applied, Engine engine) {
         var out = WriteReply.newBuilder().setLsn(applied.lsn().value());
         switch (applied.result()) {
-            // The caller gave the ids: a member of a group never makes any.
+            // The caller supplied the ids, because a group member never generates them.
             case Applied.RowsWritten _ -> out.setRows(RowsWritten.getDefaultInstance());
             case Applied.RowsMarked _ -> out.setMarked(RowsMarked.getDefaultInstance());
             case Applied.RowsCompacted(long removed) -> out.setCompacted(RowsCompacted.newBuilder().setRemoved(removed));
@@ -33,7 +33,7 @@ final class Outcomes {
                 try {
                     out.setCollection(state(engine.stats(info.id(), false), engine));
                 } catch (LynseException droppedSince) {
-                    // It was done, and undone by a later entry.
+                    // The change succeeded, but a later entry dropped the collection.
                 }
             }
             case Applied.Refused(var error) -> out.setRefused(ErrorWire.detail(error));
@@ -41,7 +41,11 @@ final class Outcomes {
         return out.build();
     }
 
-    /** @throws LynseException NotFound: it was dropped since */
+    /**
+     * Returns the state of a collection, including its index state.
+     *
+     * @throws LynseException NotFound if the collection has been dropped
+     */
     static CollectionState state(CollectionStats stats, Engine engine) {
         return Wire.state(stats).toBuilder().setIndexState(engine.indexState(stats.info().id()).text()).build();
     }

@@ -29,13 +29,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The owners of the cluster's metadata, as a primary asks them: one after the other, the one that answered last first. */
+/** The primary's client for the cluster metadata. It tries the metadata owners in turn, starting with the one that last responded. */
 public final class OwnerCalls implements GroupMetadata, AutoCloseable {
 
-    /** Of one question. What it comes to is looked at anew then. */
+    /** The timeout of a whole request. The caller re-evaluates the state afterwards. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** Of one owner: another one is asked while there is time. */
+    /** The timeout for one owner, which leaves time to try another. */
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -46,7 +46,11 @@ public final class OwnerCalls implements GroupMetadata, AutoCloseable {
     private final AtomicLong proposals = new AtomicLong();
     private volatile String answered = "";
 
-    /** @param connect opens a channel to {@code host:port}, with the cluster's key */
+    /**
+     * Creates the client.
+     *
+     * @param connect opens an authenticated channel to {@code host:port}
+     */
     public OwnerCalls(Function<String, ManagedChannel> connect) {
         this.connect = connect;
     }
@@ -70,22 +74,22 @@ public final class OwnerCalls implements GroupMetadata, AutoCloseable {
     }
 
     private ShardGroupImage askNow(List<String> owners, ShardGroupId group, @Nullable Command command) throws InterruptedException {
-        if (owners.isEmpty()) throw new IllegalStateException("no owner of the cluster's metadata is known");
+        if (owners.isEmpty()) throw new IllegalStateException("no metadata owner is known");
         Deadline deadline = Deadline.after(PATIENCE);
         if (command != null) {
-            // The same number with every owner: it is decided once.
+            // Every owner gets the same proposal id, so the command is applied at most once.
             var request = ProposeRequest.newBuilder()
                     .setProposerId(proposer)
                     .setProposalId(proposals.incrementAndGet())
                     .setEntry(OwnerEntry.newBuilder().setCommand(CommandWire.command(command)))
                     .build();
-            first(owners, deadline, owner -> owner.propose(request)); // accepted or refused: what follows from it is read
+            first(owners, deadline, owner -> owner.propose(request)); // whether it is accepted or rejected, the result is read below
         }
         ReadImageReply reply = first(owners, deadline, owner -> owner.read(ReadImageRequest.getDefaultInstance()));
         return ImageWire.image(reply.getImage()).group(group);
     }
 
-    /** What the first owner says that says anything. */
+    /** Returns the first successful response from any owner. */
     private <T> T first(List<String> owners, Deadline deadline, Function<MetadataOwnerGrpc.MetadataOwnerBlockingStub, T> question) throws InterruptedException {
         String why = "";
         while (true) {

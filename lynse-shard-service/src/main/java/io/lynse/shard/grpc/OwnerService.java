@@ -40,10 +40,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code MetadataOwner} service. What a node that does not lead is asked, it passes on to the one that leads, once. */
+/** The {@code MetadataOwner} service. A node that is not the Raft leader forwards proposals and reconfigurations to the leader, at most once. */
 final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase implements AutoCloseable {
 
-    /** How often a follower hears of an owner that has nothing new, and how soon it is noticed that it has gone away. */
+    /** The interval of empty watch events, which also bounds the time to detect a disconnected watcher. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
     private final MetadataOwner owner;
@@ -53,8 +53,10 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     private volatile boolean stopping;
 
     /**
-     * @param memberOf the cluster in which this node has its place; null: none
-     * @param connect  opens a channel to {@code host:port}, with the cluster's key
+     * Creates the service.
+     *
+     * @param memberOf supplies the id of the cluster that this node belongs to, or null
+     * @param connect opens an authenticated channel to {@code host:port}
      */
     OwnerService(MetadataOwner owner, Supplier<@Nullable String> memberOf, Function<String, ManagedChannel> connect) {
         this.owner = owner;
@@ -70,7 +72,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         });
     }
 
-    /** On a thread of its own: it tries a connection, and Raft's few threads are for Raft. */
+    /** Runs on its own thread, because it attempts a connection and must not block one of the few control threads. */
     @Override
     public void missesLeader(MissesLeaderRequest request, StreamObserver<MissesLeaderReply> reply) {
         var call = Replies.toleratingCancel(reply);
@@ -80,7 +82,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     @Override
     public void propose(ProposeRequest request, StreamObserver<ProposeReply> reply) {
         var call = Replies.toleratingCancel(reply);
-        Context context = Context.current(); // its deadline goes along
+        Context context = Context.current(); // propagates the deadline
         answer(call, () -> {
             if (request.getProposerId().size() != 16) throw new LynseException(LynseError.invalid("proposer_id", "must have 16 bytes"));
             return owner.propose(request.getProposerId().toByteArray(), request.getProposalId(), request.getEntry());
@@ -120,12 +122,12 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
             }
             if (request.getPassedOn() && !changed.handedOver()) throw electing();
             var further = request.toBuilder().setPassedOn(true);
-            if (changed.handedOver()) further.clearExpected().addAllExpected(changed.report().getOwnersList()); // those expected, or steps on
+            if (changed.handedOver()) further.clearExpected().addAllExpected(changed.report().getOwnersList()); // the expected owners, or a later step of the same change
             context.run(() -> MetadataOwnerGrpc.newStub(to(leader)).changeOwners(further.build(), passing(call, leader)));
         });
     }
 
-    /** On a thread of its own, so that the call can tell meanwhile that its caller has gone away, or has room again. */
+    /** Runs on its own thread, so that gRPC can deliver cancellation and readiness events in the meantime. */
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchEvent> reply) {
         var call = Replies.toleratingCancel(reply);
@@ -145,11 +147,11 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     private void tell(WatchRequest request, ServerCallStreamObserver<WatchEvent> call, Semaphore ready) throws InterruptedException {
         long position = request.getAfter();
         while (!call.isCancelled()) {
-            if (stopping) throw new LynseException(new LynseError.Unavailable("this node stops", Duration.ofSeconds(1)));
+            if (stopping) throw new LynseException(new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
             owner.requireLed();
             requireSameCluster(request.getClusterId());
             if (!call.isReady()) {
-                // What a slow follower has not taken yet is not piled up here: it gets the sum of it later.
+                // Do not buffer events for a slow watcher. It receives the accumulated changes later.
                 ready.tryAcquire(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
                 continue;
             }
@@ -162,7 +164,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     private void requireSameCluster(String wanted) {
         var image = owner.history().held().image();
         if (image == null || wanted.isEmpty() || wanted.equals(image.clusterId())) return;
-        throw new LynseException(new LynseError.Conflict("this node keeps the metadata of cluster " + image.clusterId() + ", not of " + wanted));
+        throw new LynseException(new LynseError.Conflict("this node stores the metadata of cluster " + image.clusterId() + ", not of cluster " + wanted));
     }
 
     private static WatchEvent event(ImageHistory.News news) {
@@ -174,14 +176,14 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     }
 
     private static LynseException electing() {
-        return new LynseException(new LynseError.Unavailable("the owners of the cluster's metadata are choosing a leader", Duration.ofMillis(200)));
+        return new LynseException(new LynseError.Unavailable("the metadata owners are electing a leader", Duration.ofMillis(200)));
     }
 
     private ManagedChannel to(Owner leader) {
         return leaders.computeIfAbsent(leader.getAddress(), connect);
     }
 
-    /** The leader's answer becomes this call's. A leader that cannot be reached is tried again at once by the next call. */
+    /** Relays the leader's response to this call. If the leader is unreachable, the next call reconnects without backoff. */
     private <R> StreamObserver<R> passing(ServerCallStreamObserver<R> call, Owner leader) {
         return new StreamObserver<>() {
             @Override
@@ -223,7 +225,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
 
-    /** Ends what would go on for hours. */
+    /** Ends the watch streams, which would otherwise stay open indefinitely. */
     void endWatches() {
         stopping = true;
     }

@@ -8,11 +8,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Messages that are sent never faster than the caller reads: each is given to the transport only when it can take one, so a slow reader
- * holds one in memory, not all.
+ * Sends a response stream with flow control. Each message is passed to the transport only when it is ready, so a slow reader holds one message in memory, not all.
  *
- * <p>They are sent on a thread of its own. gRPC tells readiness on the thread that delivers the call's other events, one at a time: waiting for it
- * there would wait for ever.
+ * <p>Messages must be sent from a separate thread. gRPC delivers readiness serially with the call's other events, so waiting for it on that thread would deadlock.
  */
 final class PacedReply<R> {
 
@@ -20,14 +18,18 @@ final class PacedReply<R> {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** Must be made before the method that serves the call returns. */
+    /** Must be called before the service method returns. */
     PacedReply(StreamObserver<R> reply) {
         this.call = (ServerCallStreamObserver<R>) reply;
         call.setOnReadyHandler(this::signal);
         call.setOnCancelHandler(this::signal);
     }
 
-    /** Waits until the transport can take a message, and sends it. @throws IOException if the caller has gone away, or the node stops */
+    /**
+     * Waits until the transport is ready, and sends a message.
+     *
+     * @throws IOException if the caller disconnected or the node is stopping
+     */
     void send(R message) throws IOException {
         awaitReady();
         call.onNext(message);
@@ -54,7 +56,7 @@ final class PacedReply<R> {
         lock.lock();
         try {
             while (!call.isReady()) {
-                if (call.isCancelled()) throw new IOException("the caller has gone away");
+                if (call.isCancelled()) throw new IOException("the caller cancelled the call");
                 changed.await();
             }
         } catch (InterruptedException stopped) {

@@ -17,13 +17,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Calls of the {@code Replication} service of other members, over one channel each. */
+/** Calls the {@code Replication} service of other members, with one channel per member. */
 public final class PeerCalls implements Peers, AutoCloseable {
 
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** @param connect opens a channel to {@code host:port}, with the cluster's key */
+    /**
+     * Creates the client.
+     *
+     * @param connect opens an authenticated channel to {@code host:port}
+     */
     public PeerCalls(Function<String, ManagedChannel> connect) {
         this.connect = connect;
     }
@@ -31,7 +35,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
     @Override
     public Line open(Introduction introduction, MemberImage to, Events events) {
         ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(to.uri()), connect);
-        // A node that is back is found at once; and one that is gone must be known to be gone now, not a while ago.
+        // Reconnect without backoff, so that a restarted node is found immediately and a failure reflects the current state.
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.resetConnectBackoff();
         var call = new Call(events);
         ReplicationGrpc.newStub(channel).tell(call);
@@ -68,7 +72,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
 
         private ClientCallStreamObserver<MemberMessage> out() {
             ClientCallStreamObserver<MemberMessage> requests = out;
-            if (requests == null) throw new IllegalStateException("the call has not begun");
+            if (requests == null) throw new IllegalStateException("the call has not started");
             return requests;
         }
 
@@ -82,13 +86,13 @@ public final class PeerCalls implements Peers, AutoCloseable {
             try {
                 out().onNext(message);
             } catch (IllegalStateException ended) {
-                // Whoever ended it says so to the listener.
+                // The call has ended. Its listener is notified separately.
             }
         }
 
         @Override
         public void close() {
-            out().cancel("nothing more to tell", null);
+            out().cancel("replication stream closed by the sender", null);
         }
 
         @Override
@@ -102,10 +106,10 @@ public final class PeerCalls implements Peers, AutoCloseable {
 
         @Override
         public void onCompleted() {
-            events.ended(false, "the other member ended it");
+            events.ended(false, "the other member closed the stream");
         }
 
-        /** Whether the machine itself said that nobody listens at the port; a connection that timed out is another matter. */
+        /** Returns whether the host actively refused the connection, as opposed to a timeout. */
         private static boolean refused(Status status) {
             return status.getCause() instanceof ConnectException cause && String.valueOf(cause.getMessage()).contains("Connection refused");
         }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What other members of the group tell this one. A caller gets to send as many messages as are taken, and a few more. */
+/** Receives replication messages from the other members of the group. Flow control lets a sender run only a few messages ahead of processing. */
 final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
 
     private static final int AHEAD = 16;
@@ -40,17 +40,17 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
         return incoming;
     }
 
-    /** Ends what would go on for as long as both members run. Whoever calls again finds nobody, and knows at once that this one is gone. */
+    /** Ends all streams, which would otherwise stay open as long as both members run. A peer that reconnects is refused, and so learns immediately that this node is down. */
     void endCalls() {
         stopping = true;
         open.forEach(incoming -> incoming.refuse(stops()));
     }
 
     private static LynseException stops() {
-        return new LynseException(new LynseError.Unavailable("this node stops", Duration.ofSeconds(1)));
+        return new LynseException(new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
     }
 
-    /** One call. gRPC delivers it on one thread at a time; the end of this node comes on another. */
+    /** One inbound stream. gRPC delivers its events serially, but shutdown arrives on another thread. */
     private final class Incoming implements StreamObserver<MemberMessage> {
 
         private final ServerCallStreamObserver<Heard> call;
@@ -85,7 +85,7 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
             call.onError(Replies.status(reason));
         }
 
-        /** @return whether it had ended before */
+        /** Marks the stream as ended, and returns whether it had already ended. */
         private boolean end() {
             boolean before = over;
             over = true;
@@ -94,14 +94,14 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
         }
 
         private MemberImage introduced(MemberMessage message) {
-            if (!message.hasIntroduction()) throw new LynseException(LynseError.invalid("introduction", "whoever tells something says first who it is"));
+            if (!message.hasIntroduction()) throw new LynseException(LynseError.invalid("introduction", "the first message of a stream must be an introduction"));
             var said = message.getIntroduction();
             return Replies.decoded("introduction", () -> {
                 var group = new ShardGroupId(said.getGroup());
                 if (!member.belongsTo(said.getClusterId(), group)) {
-                    // It may be one soon: its coordinator has not come by yet.
+                    // The node may become a member soon, once its coordinator probes it.
                     throw new LynseException(new LynseError.Unavailable(
-                            "this node is no member of shard group " + group + " of cluster " + said.getClusterId(), Duration.ofSeconds(1)));
+                            "this node is not a member of shard group " + group + " of cluster " + said.getClusterId(), Duration.ofSeconds(1)));
                 }
                 return new MemberImage(said.getUri(), new NodeId(said.getNodeId()));
             });

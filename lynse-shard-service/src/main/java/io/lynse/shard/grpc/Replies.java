@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a call ends: with its answer, with a caller's error, or with "internal" and one line in the log. */
+/** Completes a call with its response, with a caller-visible error, or with an internal error that is logged once. */
 final class Replies {
 
     private static final Logger log = LoggerFactory.getLogger(Replies.class);
 
     private Replies() {}
 
-    /** Answers a call by what {@code work} gives or throws. */
+    /** Completes a call with the value that {@code work} returns or the error that it throws. */
     static <R> void answer(StreamObserver<R> reply, Supplier<R> work) {
         R answer;
         try {
@@ -30,7 +30,7 @@ final class Replies {
         reply.onCompleted();
     }
 
-    /** A caller that has gone away is no error of ours: without a handler an answer to it would throw. */
+    /** Ignores cancellation by the caller. Without a cancel handler, responding to a cancelled call would throw. */
     static <R> ServerCallStreamObserver<R> toleratingCancel(StreamObserver<R> reply) {
         var call = (ServerCallStreamObserver<R>) reply;
         call.setOnCancelHandler(() -> {});
@@ -39,11 +39,15 @@ final class Replies {
 
     static StatusRuntimeException status(RuntimeException failure) {
         if (failure instanceof LynseException known) return GrpcErrors.toGrpc(known.error());
-        log.atError().setCause(failure).log("call failed");
+        log.atError().setCause(failure).log("gRPC call failed with an unexpected error");
         return GrpcErrors.toGrpc(new LynseError.Internal("internal error, see the log of the node"));
     }
 
-    /** Runs a decoder. @throws LynseException InvalidArgument with the reason the decoder gave */
+    /**
+     * Runs a decoder.
+     *
+     * @throws LynseException InvalidArgument with the decoder's message if the input is malformed
+     */
     static <T> T decoded(String field, Supplier<T> decoder) {
         try {
             return decoder.get();

@@ -67,7 +67,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The {@code Shard} service over one engine. Its methods run on virtual threads and block there. */
+/** The {@code Shard} service over one engine. Its methods run on virtual threads and may block. */
 final class ShardService extends ShardGrpc.ShardImplBase {
 
     private static final long HIT_BYTES = Long.BYTES + Float.BYTES;
@@ -83,11 +83,13 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final Executor executor;
 
     /**
-     * @param memories      gives each call its own
-     * @param entryBytesMax largest entry and largest batch of queries
-     * @param version       of this build, for probes
-     * @param stale         what it has counted is told, too
-     * @param executor      for answers that are sent in chunks
+     * Creates the service.
+     *
+     * @param memories creates the request memory of each call
+     * @param entryBytesMax the size limit of an entry or query batch
+     * @param version the build version, reported in probes
+     * @param stale the counter of calls with an old epoch, reported in probes
+     * @param executor runs the chunked responses
      */
     ShardService(Engine engine, NodeMembership membership, MemberDriver member, Supplier<RequestMemory> memories, long entryBytesMax, String version,
             StaleCalls stale, Executor executor) {
@@ -146,7 +148,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         Vectors queries = Replies.decoded("vectors", () -> new Vectors(
                 request.getQueries(), request.getDimension(), ElementType.FLOAT32, parsed.large()));
         var results = engine.batchSearch(collection, queries, options(request.getOptions()), gathered.memory(), Deadlines.current());
-        for (Hits hits : results) gathered.memory().countHeap(hits.size() * HIT_BYTES); // once more, in the message
+        for (Hits hits : results) gathered.memory().countHeap(hits.size() * HIT_BYTES); // the reply message holds a second copy
         return new BulkMessage(BatchSearchReply.newBuilder()
                 .addAllResults(results.stream().map(Wire::hits).toList())
                 .setHoldsTextIds(holdsTextIds(collection))
@@ -217,7 +219,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         Replies.answer(Replies.toleratingCancel(reply), () -> {
             var view = request.hasView() ? Replies.decoded("view", () -> ViewWire.view(request.getView())) : null;
             LeaseEpoch lease = Replies.decoded("lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
-            // Before the view: what it makes of this node may be fenced by that lease. One of another cluster, which had a node at this address, says nothing here.
+            // Record the lease before applying the view, because the resulting role may be fenced by it. Ignore the lease of another cluster that once had a node at this address.
             if (view == null || membership.situation().standing().mayBelongTo(view.clusterId())) leases.heard(lease);
             MemberDriver.Seen seen = member.see(view, request.getUri(), Deadlines.current());
             Situation now = membership.situation();
@@ -231,7 +233,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                     .setGroup(place == null ? "" : place.view().group().value())
                     .setSeenEpoch(now.standing().seen().value())
                     .setLedEpoch(now.standing().led().value())
-                    // A view that was refused is not followed, whatever this node may do for its own cluster.
+                    // A node cannot lead under a view that it rejected, whatever its role in its own cluster.
                     .setCanLead(report.leads() && refusal.isEmpty())
                     .setRole(report.role().text())
                     .setLastLsn(engine.lastLsn().value())
@@ -322,7 +324,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         } catch (LynseException failed) {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();
-                // Its files failed: it is declared here all the same, and the caller asks what is declared.
+                // The collection's files failed, but it still exists in the catalog, which is what the caller asks for.
                 case LynseError.Unavailable(String reason, _) -> Optional.of(Wire.state(info).toBuilder().setIndexState(reason).build());
                 default -> throw failed;
             };

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the calls that were refused because their caller knows an earlier primary only, and tells of the first one after each promotion. */
+/** Counts the calls that are rejected because they carry an old epoch, and logs the first one after each promotion. */
 final class StaleCalls implements ServerInterceptor {
 
     private static final Logger log = LoggerFactory.getLogger(StaleCalls.class);
@@ -22,7 +22,7 @@ final class StaleCalls implements ServerInterceptor {
     private final AtomicLong count = new AtomicLong();
     private final AtomicReference<Epoch> told = new AtomicReference<>(Epoch.NONE);
 
-    /** Since the start. */
+    /** Returns the count since startup. */
     long count() {
         return count.get();
     }
@@ -44,6 +44,6 @@ final class StaleCalls implements ServerInterceptor {
     private void refused(String call, Epoch given, Epoch current) {
         count.incrementAndGet();
         if (current.equals(told.getAndSet(current))) return;
-        log.atInfo().addKeyValue("call", call).addKeyValue("epoch", given).addKeyValue("epoch_seen", current).log("a call under an earlier primary's epoch was refused");
+        log.atInfo().addKeyValue("call", call).addKeyValue("epoch", given).addKeyValue("epoch_seen", current).log("rejected a call with an old epoch");
     }
 }

@@ -14,14 +14,10 @@ import io.lynse.wire.v1.WriteReply;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One write on its way in: a header that says how much is to come, then the bytes of one log entry. It is taken in full
- * before anything is appended, so a slow caller holds up nobody but itself, and what it may hold is reserved at once from the
- * node's budgets. One call, one thread at a time, as gRPC delivers it.
- */
+/** Receives one write: a header with the size, followed by the bytes of one log entry. The entry is received in full before it is appended, so a slow caller delays no other write. Its memory is reserved up front from the node's budgets. An instance serves one call, and gRPC invokes it from one thread at a time. */
 final class WriteCall implements StreamObserver<WriteChunk> {
 
-    /** What happens with the whole entry. */
+    /** Processes a completely received entry. */
     interface Appender {
         /**
          * Returns when the entry is applied.
@@ -30,7 +26,11 @@ final class WriteCall implements StreamObserver<WriteChunk> {
          */
         WriteReply append(Conditions conditions, EncodedEntry entry, RequestMemory memory);
 
-        /** Whether an append with this fence could be taken now. @throws LynseException if not */
+        /**
+         * Verifies that an append with this fence would be accepted now.
+         *
+         * @throws LynseException if it would be rejected
+         */
         void require(Fence fence);
     }
 
@@ -41,7 +41,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     private @Nullable Incoming incoming;
     private boolean over;
 
-    /** A header that was accepted, and the entry as far as it has come. */
+    /** An accepted header and the part of the entry received so far. */
     private record Incoming(Conditions conditions, int type, int version, ByteBuffer payload) {}
 
     WriteCall(StreamObserver<WriteReply> reply, Appender appender, RequestMemory memory, long entryBytesMax) {
@@ -58,7 +58,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
             switch (chunk.getPartCase()) {
                 case HEADER -> begin(chunk.getHeader());
                 case DATA -> take(chunk.getData());
-                case PART_NOT_SET -> throw refused("part", "a chunk is a header or data");
+                case PART_NOT_SET -> throw refused("part", "a chunk must contain a header or data");
             }
         } catch (RuntimeException failure) {
             fail(failure);
@@ -75,7 +75,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
         if (over) return;
         Incoming whole = incoming;
         if (whole == null) {
-            fail(refused("header", "a write begins with its header"));
+            fail(refused("header", "a write must begin with a header"));
             return;
         }
         if (whole.payload().hasRemaining()) {
@@ -95,9 +95,9 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     }
 
     private void begin(WriteHeader header) {
-        if (incoming != null) throw refused("header", "a write has one header");
+        if (incoming != null) throw refused("header", "a write must have only one header");
         Fence fence = Fences.fence(header.getFence());
-        // Also before the bytes come: a caller at the wrong door need not carry them in.
+        // Check before the data arrives too, so that a caller that reached the wrong node need not send it.
         appender.require(fence);
         long bytes = header.getEntryBytes();
         if (bytes < 0 || bytes > entryBytesMax) throw new LynseException(new LynseError.PayloadTooLarge(bytes, entryBytesMax));
@@ -107,8 +107,8 @@ final class WriteCall implements StreamObserver<WriteChunk> {
 
     private void take(ByteString data) {
         Incoming begun = incoming;
-        if (begun == null) throw refused("header", "a write begins with its header");
-        if (data.size() > begun.payload().remaining()) throw refused("data", "the entry is longer than its header says");
+        if (begun == null) throw refused("header", "a write must begin with a header");
+        if (data.size() > begun.payload().remaining()) throw refused("data", "the entry is longer than its header declares");
         data.copyTo(begun.payload());
     }
 

@@ -1,7 +1,4 @@
-/**
- * The data path's edge: decode, ask the membership, call the engine, encode. With a key every method asks for it, reflection
- * included; the health service stays open, as the health paths of the HTTP API do.
- */
+/** The gRPC edge of the data path: it decodes a request, checks the membership, calls the engine and encodes the response. If an API key is set, every method requires it, including reflection. The health service stays open, like the health routes of the HTTP API. */
 @NullMarked
 package io.lynse.shard.grpc;
 

@@ -3,5 +3,5 @@ package io.lynse.shard.membership;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
 
-/** What a request believes about the group it goes to. */
+/** The shard group and primary epoch that a request expects. */
 public record Fence(ShardGroupId group, Epoch epoch) {}

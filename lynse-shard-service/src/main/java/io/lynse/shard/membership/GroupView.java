@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard group as the cluster's metadata saw it at one moment.
+ * The state of a shard group in one version of the cluster metadata.
  *
- * @param metaEpoch      version of the metadata this view was taken from
- * @param version        version of the group, raised by every accepted change of its set
- * @param coordinatorUri whom to name to a client that came to the wrong door; may be empty
- * @param owners         addresses of the nodes that keep the cluster's metadata ({@code http://host:port}); none: a coordinator keeps it
+ * @param metaEpoch the version of the metadata that this view was taken from
+ * @param version the version of the group, incremented by every accepted change of its in-sync set
+ * @param coordinatorUri the coordinator to name to a client that sends a request directly to a member; may be empty
+ * @param owners the addresses of the metadata owners ({@code http://host:port}); empty if a coordinator stores the metadata
  */
 public record GroupView(
         String clusterId,
@@ -37,47 +37,55 @@ public record GroupView(
             Comparator.comparing(GroupView::primaryEpoch).thenComparingLong(GroupView::metaEpoch);
 
     public GroupView {
-        if (clusterId.isBlank()) throw new IllegalArgumentException("a view names its cluster");
+        if (clusterId.isBlank()) throw new IllegalArgumentException("a view must have a cluster id");
         replicas = List.copyOf(replicas);
         owners = List.copyOf(owners);
     }
 
-    /** Of a cluster whose metadata a coordinator keeps, and whose writes wait for the active replicas. */
+    /** Creates a view for a cluster whose coordinator stores the metadata and whose writes wait for the in-sync replicas. */
     public GroupView(
             String clusterId, ShardGroupId group, Epoch primaryEpoch, long metaEpoch, long version, Member primary, List<Replica> replicas, String coordinatorUri) {
         this(clusterId, group, primaryEpoch, metaEpoch, version, primary, replicas, coordinatorUri, List.of(), Durability.DEFAULT);
     }
 
-    /** The same group without some of its replicas. */
+    /** Returns the same view with the given replicas. */
     public GroupView withReplicas(List<Replica> some) {
         return new GroupView(clusterId, group, primaryEpoch, metaEpoch, version, primary, some, coordinatorUri, owners, durability);
     }
 
-    /** The primary first. */
+    /** Returns all members, with the primary first. */
     public List<MemberImage> members() {
         return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member)).map(Member::image).toList();
     }
 
-    /** The group as the metadata keeps it. @param self the primary, which knows its own id before the metadata has met it */
+    /**
+     * Converts this view to the metadata's representation of the group.
+     *
+     * @param self the primary, which knows its node id before the metadata records it
+     */
     public ShardGroupImage ledBy(MemberImage self) {
         List<ReplicaImage> others = replicas.stream().map(replica -> new ReplicaImage(replica.member().image(), replica.state())).toList();
         return new ShardGroupImage(group, self, primaryEpoch, version, others);
     }
 
-    /** Whether the metadata has met that node at that address, and counts it in. */
+    /** Returns whether the view lists a member with this address and node id. */
     boolean shows(String uri, NodeId node) {
         return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member)).anyMatch(new Member(uri, node)::equals);
     }
 
-    /** Views are ordered by (primary epoch, meta epoch); a node adopts only newer ones. */
+    /** Compares by primary epoch and then by metadata epoch. A node adopts only newer views. */
     public boolean newerThan(GroupView other) {
         return AGE.compare(this, other) > 0;
     }
 
-    /** @param nodeId null: the metadata has not met the node yet */
+    /**
+     * A member of the group.
+     *
+     * @param nodeId null if the metadata has not recorded the node's id yet
+     */
     public record Member(String uri, @Nullable NodeId nodeId) {
 
-        /** Whether this is the node with that id, reached at that address. An address alone is no identity, once an id is known. */
+        /** Returns whether this member is the given node at the given address. Once a node id is known, the address alone is not enough. */
         public boolean is(String uri, NodeId id) {
             return this.uri.equals(uri) && (nodeId == null || nodeId.equals(id));
         }
@@ -87,6 +95,10 @@ public record GroupView(
         }
     }
 
-    /** @param state {@code active}, {@code stale} or {@code syncing} */
+    /**
+     * A replica and its state.
+     *
+     * @param state {@code active}, {@code stale} or {@code syncing}
+     */
     public record Replica(Member member, ReplicaState state) {}
 }

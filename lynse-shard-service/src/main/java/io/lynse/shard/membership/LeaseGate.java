@@ -11,25 +11,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Which coordinator may bring this node's group in line with the metadata: the one with the latest lease that anybody told of here. What an
- * earlier one decided is refused, and what it began is over before the next one looks or changes anything. So a leader that was paused and
- * wakes up makes nothing again that its successor had dropped. Nothing of it is kept on disk: a restarted primary leads again only by the
- * probe that shows it its promotion, and that probe tells the lease, too. Safe for use by several threads.
+ * Fences coordinators by lease. Only the coordinator with the latest lease known to this node may reconcile the group with the metadata. Requests under an earlier lease are rejected, and its running changes finish before the next leader reads or changes anything. A leader that resumes after a pause therefore cannot recreate what its successor dropped.
  *
- * <p>A change whose outcome is unknown is over for whoever asked for it, and may still lie in the log, here or at the primary that takes over.
- * So whoever looks sees all that the log holds by then. Whoever changes something need not wait for that: it comes behind it in the log.
+ * <p>The lease is not persisted. A restarted primary leads again only after the probe that delivers its promotion, and that probe also carries the lease.
+ *
+ * <p>A change with an unknown outcome has ended for its caller, but may still be in the log of this node or of the next primary. A read therefore waits until the whole log is applied. A change need not wait, because it follows the earlier one in the log.
+ *
+ * <p>This class is thread-safe.
  */
 public final class LeaseGate {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(5);
 
-    /** How far this node's log is. */
+    /** The position of this node's log. */
     public interface Progress {
-        /** Of the last entry that was appended. */
+        /** Returns the LSN of the last appended entry. */
         Lsn last();
 
-        /** Of the last entry whose effect can be seen. */
+        /** Returns the LSN of the last applied entry. */
         Lsn applied();
     }
 
@@ -37,14 +37,14 @@ public final class LeaseGate {
 
     // Guarded by this.
     private LeaseEpoch latest = LeaseEpoch.NONE;
-    private int open; // of the latest lease
+    private int open; // running changes under the latest lease
     private int openEarlier;
 
     public LeaseGate(Progress log) {
         this.log = log;
     }
 
-    /** Somebody told of this lease. */
+    /** Records a lease that a request or probe carried. */
     public synchronized void heard(LeaseEpoch lease) {
         if (lease.compareTo(latest) <= 0) return;
         latest = lease;
@@ -53,8 +53,9 @@ public final class LeaseGate {
     }
 
     /**
-     * Whoever decides under this lease has a look. Returns when nothing of an earlier lease can happen any more.
-     * @throws LynseException Conflict if the lease is over; Unavailable if what an earlier leader began is not over by the deadline
+     * Prepares a read under this lease. Returns when no change of an earlier lease can still take effect.
+     *
+     * @throws LynseException Conflict if the lease is superseded, or Unavailable if an earlier leader's changes are still pending at the deadline
      */
     public void look(LeaseEpoch lease, Deadline deadline) {
         synchronized (this) {
@@ -64,11 +65,11 @@ public final class LeaseGate {
     }
 
     private void awaitApplied(Lsn end, Deadline deadline) {
-        // A node that leads no more may cut off what nobody else has.
+        // A deposed primary may truncate entries that no other member has.
         while (log.applied().compareTo(end) < 0 && log.applied().compareTo(log.last()) < 0) {
             if (deadline.passed()) {
                 throw new LynseException(new LynseError.Unavailable(
-                        "entries up to " + end + " are in the log here and not decided yet, perhaps of an earlier coordinator leader", RETRY_AFTER));
+                        "log entries up to LSN " + end + " are not committed yet, and may come from an earlier coordinator leader", RETRY_AFTER));
             }
             try {
                 Thread.sleep(PAUSE);
@@ -79,9 +80,10 @@ public final class LeaseGate {
     }
 
     /**
-     * Makes a change that was decided under this lease.
-     * @param change begins it; the gate stays closed for later leases until it has ended
-     * @throws LynseException as {@link #look}, and whatever {@code change} throws
+     * Runs a change under this lease.
+     *
+     * @param change starts the change; later leases are blocked until it completes
+     * @throws LynseException as {@link #look}, or any error that {@code change} throws
      */
     public <T> CompletableFuture<T> change(LeaseEpoch lease, Deadline deadline, Supplier<CompletableFuture<T>> change) {
         synchronized (this) {
@@ -102,7 +104,7 @@ public final class LeaseGate {
         heard(lease);
         refuseEarlier(lease);
         while (openEarlier > 0) {
-            if (deadline.passed()) throw new LynseException(new LynseError.Unavailable("what an earlier coordinator leader began here is not over yet", RETRY_AFTER));
+            if (deadline.passed()) throw new LynseException(new LynseError.Unavailable("a change from an earlier coordinator leader is still in progress", RETRY_AFTER));
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
             } catch (InterruptedException stopped) {
@@ -119,7 +121,7 @@ public final class LeaseGate {
 
     private void refuseEarlier(LeaseEpoch lease) {
         if (lease.equals(latest)) return;
-        throw new LynseException(new LynseError.Conflict("lease " + lease + " was followed by lease " + latest + ": another coordinator leads"));
+        throw new LynseException(new LynseError.Conflict("lease " + lease + " was superseded by lease " + latest + ": another coordinator is the leader"));
     }
 
     private synchronized void leave(LeaseEpoch lease) {

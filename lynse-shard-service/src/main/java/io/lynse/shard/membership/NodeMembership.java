@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node is, and the file that keeps it. A member becomes what the replication protocol decides. A node of its own appends under an
- * epoch that it claims; such an append holds the shared side of a lock, and joining a cluster the exclusive side, so nothing is appended
- * alone by a node that is being shown its first view. Safe for use by several threads.
+ * Holds this node's role and epochs, and persists them in the membership file. The replication protocol decides the state of a group member. A standalone node appends under an epoch that it claims itself.
+ *
+ * <p>A standalone append holds the shared side of a lock, and joining a cluster takes the exclusive side. No standalone append can therefore run while the node adopts its first view. This class is thread-safe.
  */
 public final class NodeMembership {
 
@@ -40,16 +40,18 @@ public final class NodeMembership {
     }
 
     /**
-     * @param directory     the data directory, locked by the caller
-     * @param logHasEntries whether anything was ever written here: then the file must be there
-     * @throws IOException naming the file, if it is missing or damaged
+     * Loads the membership of a data directory.
+     *
+     * @param directory the data directory, which the caller has locked
+     * @param logHasEntries whether anything was ever written here, in which case the file must exist
+     * @throws IOException if the file is missing or corrupt; the message names the file
      */
     public static NodeMembership open(Path directory, NodeId self, boolean logHasEntries) throws IOException {
         var file = new StandingFile(directory);
         Optional<Standing> stored = file.read();
         if (stored.isEmpty() && logHasEntries) {
             throw new IOException(directory.resolve("membership") + " is missing although the log has entries: restore the file,"
-                    + " or move the data directory away and let the node be refilled");
+                    + " or move the data directory away and let the node be rebuilt");
         }
         return new NodeMembership(file, Situation.started(self, stored.orElse(Standing.NEW)));
     }
@@ -58,7 +60,7 @@ public final class NodeMembership {
         return now.self();
     }
 
-    /** What this node is, right now. */
+    /** Returns the current state. */
     public Situation situation() {
         return now;
     }
@@ -68,8 +70,9 @@ public final class NodeMembership {
     }
 
     /**
-     * Appends as its own authority. {@code append} must not wait for its outcome.
-     * @throws LynseException Conflict if this node is a member of a cluster: its coordinator decides
+     * Runs an append as a standalone node. {@code append} must not wait for the entry's result.
+     *
+     * @throws LynseException Conflict if this node is a cluster member, whose writes must go through a coordinator
      */
     public <T> T alone(Function<Epoch, T> append) {
         if (now.leading().equals(Epoch.NONE)) claim();
@@ -83,10 +86,7 @@ public final class NodeMembership {
         }
     }
 
-    /**
-     * Ends what this node appends as its own authority, so that it can be shown its first view: behind this call no such append is under way,
-     * and none is begun until the node has restarted.
-     */
+    /** Stops standalone appends so that the node can adopt its first view. When this method returns, no such append is running, and none starts until joining is aborted or the node restarts. */
     public void beginJoining() {
         Lock exclusive = appends.writeLock();
         exclusive.lock();
@@ -94,12 +94,16 @@ public final class NodeMembership {
         exclusive.unlock();
     }
 
-    /** The node cannot join as it is: it goes on alone. */
+    /** Resumes standalone operation because the node cannot join in its current state. */
     public void giveUpJoining() {
         joining = false;
     }
 
-    /** What the replication protocol made of this node; on disk when it returns. @throws LynseException Internal: it is not */
+    /**
+     * Applies a state that the replication protocol decided. The state is on disk when this method returns.
+     *
+     * @throws LynseException Internal if the state cannot be persisted
+     */
     public void become(Situation next) {
         changes.lock();
         try {
@@ -120,8 +124,9 @@ public final class NodeMembership {
     }
 
     /**
-     * Whatever a client wants to change here, it hears this first.
-     * @throws LynseException Conflict if this node is a member of a cluster, naming a coordinator; Unavailable while it becomes one
+     * Verifies that the node is standalone. This is the first check of every direct write.
+     *
+     * @throws LynseException Conflict that names a coordinator if this node is a cluster member, or Unavailable while it is joining
      */
     public void requireAlone() {
         Place place = now.standing().place();
@@ -130,14 +135,15 @@ public final class NodeMembership {
     }
 
     /**
-     * Before a client reads here, past the coordinators.
-     * @throws LynseException Conflict if every acknowledged write must be seen, and this node is a member of a cluster
+     * Checks a read that a client sends directly to this node. On a cluster member the read is marked as unconfirmed.
+     *
+     * @throws LynseException Conflict if the read requires strong consistency and this node is a cluster member
      */
     public void tellWhatIsRead(Reading reading) {
         Place place = now.standing().place();
         if (place == null) return;
         if (reading.consistency() == Reading.Consistency.STRONG) throw toCoordinator("read", place);
-        reading.unconfirmed("this node answers for shard group " + place.view().group() + " alone, as far as it knows");
+        reading.unconfirmed("this node serves only its local data of shard group " + place.view().group() + ", which may be stale");
     }
 
     private static LynseException toCoordinator(String what, Place place) {
@@ -164,7 +170,7 @@ public final class NodeMembership {
         try {
             file.write(next.standing());
         } catch (UncheckedIOException failed) {
-            // Disk may hold the new standing and memory the old one: that is safe, the old one promises less.
+            // The disk may now hold the new state while memory holds the old one. That is safe, because the old state promises less.
             throw new LynseException(new LynseError.Internal(String.valueOf(failed.getMessage())), failed);
         }
         Situation before = now;

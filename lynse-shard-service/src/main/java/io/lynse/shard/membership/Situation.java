@@ -4,9 +4,9 @@ import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 
 /**
- * Everything a decision looks at.
+ * The complete input of a membership decision.
  *
- * @param leading epoch this process writes in; {@link Epoch#NONE}: none. Not on disk: a restart leads nothing
+ * @param leading the epoch in which this process accepts writes, or {@link Epoch#NONE}; it is not persisted, so a restarted node leads no epoch
  */
 public record Situation(NodeId self, Standing standing, Epoch leading) {
 
@@ -14,7 +14,7 @@ public record Situation(NodeId self, Standing standing, Epoch leading) {
         return new Situation(self, stored, Epoch.NONE);
     }
 
-    /** Whether this process writes in that epoch. */
+    /** Returns whether this process accepts writes in the given epoch. */
     public boolean leads(Epoch epoch) {
         return leading.equals(epoch) && !epoch.equals(Epoch.NONE);
     }

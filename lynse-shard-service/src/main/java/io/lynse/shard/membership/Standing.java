@@ -6,32 +6,32 @@ import io.lynse.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node keeps on disk about its place in the world.
+ * The membership state that a node persists.
  *
- * @param place null: it never joined a cluster
- * @param seen  highest primary epoch this node ever heard of; a lower one is refused
- * @param led   highest primary epoch this node ever wrote in; never written in again after a restart
+ * @param place the node's assignment, or null if it has never joined a cluster
+ * @param seen the highest primary epoch that this node has seen; lower epochs are rejected
+ * @param led the highest epoch in which this node has written; it is never reused after a restart
  */
 public record Standing(@Nullable Place place, Epoch seen, Epoch led) {
 
     public static final Standing NEW = new Standing(null, Epoch.NONE, Epoch.NONE);
 
     public Standing {
-        if (led.compareTo(seen) > 0) throw new IllegalArgumentException("led epoch " + led + " was never seen: " + seen);
+        if (led.compareTo(seen) > 0) throw new IllegalArgumentException("led epoch " + led + " is above the highest seen epoch " + seen);
         if (place != null && place.view().primaryEpoch().compareTo(seen) > 0) {
-            throw new IllegalArgumentException("the view's epoch " + place.view().primaryEpoch() + " was never seen: " + seen);
+            throw new IllegalArgumentException("the view's epoch " + place.view().primaryEpoch() + " is above the highest seen epoch " + seen);
         }
     }
 
-    /** Whether this node is of that cluster, or of none yet. */
+    /** Returns whether this node belongs to the given cluster or to none. */
     public boolean mayBelongTo(String clusterId) {
         return place == null || place.view().clusterId().equals(clusterId);
     }
 
     /**
-     * A seat in a cluster.
+     * The node's assignment to a shard group of a cluster.
      *
-     * @param uri the address under which the cluster knows this node
+     * @param uri the address by which the cluster knows this node
      */
     public record Place(GroupView view, String uri) {
 
@@ -39,7 +39,7 @@ public record Standing(@Nullable Place place, Epoch seen, Epoch led) {
             return view.primary().is(uri, self);
         }
 
-        /** Whether that view shows this node with every acknowledged write: as the primary, or as an active replica. */
+        /** Returns whether the view lists this node in the in-sync set, as the primary or as an active replica. */
         public boolean isActive(NodeId self) {
             return isPrimary(self) || view.replicas().stream().anyMatch(replica -> replica.member().is(uri, self) && replica.state() == ReplicaState.ACTIVE);
         }

@@ -14,16 +14,18 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code membership} in the data directory. Little-endian:
+ * The file {@code membership} in the data directory. Numbers are little-endian:
+ *
  * <pre>
- * 8  magic  "LYNSEMB1"
- * 4  CRC-32C of everything behind it
- * 8  highest epoch seen
- * 8  highest epoch led
- * 4  length of the address, 0: never joined a cluster; then the address, UTF-8
- * .  GroupView (shard.proto) to the end of the file
+ *   8  magic "LYNSEMB1"
+ *   4  CRC-32C of all following bytes
+ *   8  highest epoch seen
+ *   8  highest epoch led
+ *   4  length of the address, or 0 if the node never joined a cluster; then the address in UTF-8
+ *   .  GroupView (shard.proto), to the end of the file
  * </pre>
- * Replaced as a whole, so a crash leaves the old or the new one.
+ *
+ * <p>The file is replaced atomically, so a crash leaves either the old or the new version.
  */
 final class StandingFile {
 
@@ -38,8 +40,9 @@ final class StandingFile {
     }
 
     /**
-     * What was kept last; empty on a directory that never kept anything.
-     * @throws IOException naming the file, if it is damaged: the fence it holds cannot be guessed
+     * Returns the stored state, or empty if the file does not exist.
+     *
+     * @throws IOException if the file is corrupt, because its epochs cannot be guessed; the message names the file
      */
     Optional<Standing> read() throws IOException {
         Optional<byte[]> content = AtomicFile.read(file);
@@ -47,10 +50,10 @@ final class StandingFile {
     }
 
     private Standing parse(byte[] bytes) throws IOException {
-        if (bytes.length < HEAD + FIXED || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw damaged("it is no membership file");
+        if (bytes.length < HEAD + FIXED || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw damaged("not a membership file");
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int crc = in.getInt();
-        if (crc != crc(in.duplicate())) throw damaged("its checksum does not fit");
+        if (crc != crc(in.duplicate())) throw damaged("checksum mismatch");
         try {
             return decode(in);
         } catch (IllegalArgumentException | InvalidProtocolBufferException unreadable) {
@@ -58,7 +61,11 @@ final class StandingFile {
         }
     }
 
-    /** @throws java.io.UncheckedIOException naming the file */
+    /**
+     * Atomically replaces the file.
+     *
+     * @throws java.io.UncheckedIOException with a message that names the file
+     */
     void write(Standing standing) {
         AtomicFile.write(file, encode(standing));
     }
@@ -68,7 +75,7 @@ final class StandingFile {
         var led = new Epoch(in.getLong());
         int length = in.getInt();
         if (length == 0) return new Standing(null, seen, led);
-        if (length < 0 || length > in.remaining()) throw new IllegalArgumentException("its address has " + length + " bytes");
+        if (length < 0 || length > in.remaining()) throw new IllegalArgumentException("invalid address length of " + length + " bytes");
         var uri = new byte[length];
         in.get(uri);
         GroupView view = ViewWire.view(io.lynse.wire.v1.GroupView.parseFrom(in));
@@ -93,7 +100,7 @@ final class StandingFile {
     }
 
     private IOException damaged(String how) {
-        return new IOException(file + " is damaged: " + how + "; without it this node cannot tell which epochs are over."
-                + " Move the data directory away and let the node be refilled");
+        return new IOException(file + " is corrupt: " + how + "; without it this node cannot determine which epochs have ended."
+                + " Move the data directory away and let the node be rebuilt");
     }
 }

@@ -9,12 +9,16 @@ import io.lynse.shard.membership.GroupView.Member;
 import io.lynse.shard.membership.GroupView.Replica;
 import io.lynse.wire.v1.MemberRef;
 
-/** {@link GroupView} as it travels in probes and lies on disk. */
+/** Converts {@link GroupView} to and from the protobuf message that is used in probes and on disk. */
 public final class ViewWire {
 
     private ViewWire() {}
 
-    /** @throws IllegalArgumentException if the message is no view: no cluster, no group, no primary */
+    /**
+     * Decodes a view.
+     *
+     * @throws IllegalArgumentException if the message has no cluster, group or primary
+     */
     public static GroupView view(io.lynse.wire.v1.GroupView view) {
         return new GroupView(
                 view.getClusterId(),
@@ -48,7 +52,7 @@ public final class ViewWire {
     }
 
     private static Member member(MemberRef ref) {
-        if (ref.getUri().isBlank()) throw new IllegalArgumentException("a view names the address of every member");
+        if (ref.getUri().isBlank()) throw new IllegalArgumentException("every member of a view must have an address");
         return new Member(ref.getUri(), ref.getNodeId().isEmpty() ? null : new NodeId(ref.getNodeId()));
     }
 

@@ -1,7 +1,4 @@
-/**
- * What this node is: on its own, primary or replica, and in which epoch it may write. {@link io.lynse.shard.membership.MembershipPolicy}
- * decides; {@link io.lynse.shard.membership.NodeMembership} writes the outcome to disk before anyone is answered by it.
- */
+/** The role of this node (standalone, primary or replica) and the epoch in which it may write. {@link io.lynse.shard.membership.MembershipPolicy} makes the decisions, and {@link io.lynse.shard.membership.NodeMembership} persists each one before a response depends on it. */
 @NullMarked
 package io.lynse.shard.membership;
 

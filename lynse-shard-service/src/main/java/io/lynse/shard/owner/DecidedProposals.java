@@ -9,9 +9,9 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the last proposals were answered: like the image a function of the log alone, so that every owner gives a repeated proposal the same
- * answer. Ratis remembers answers, too, but forgets them after a minute, and those before a snapshot when a process ends or is sent one.
- * Not thread-safe: of the one thread that applies entries.
+ * Caches the replies to the latest proposals. Like the image, the cache depends only on the log, so every owner gives a retried proposal the same reply. The retry cache of Ratis is not enough: it expires after a minute, and loses the entries before a snapshot on restart or snapshot installation.
+ *
+ * <p>Not thread-safe. Only the thread that applies entries uses it.
  */
 final class DecidedProposals {
 
@@ -20,7 +20,11 @@ final class DecidedProposals {
     private final int kept;
     private final SequencedMap<Key, ProposeReply> replies = new LinkedHashMap<>();
 
-    /** @param kept how many; the same on every owner, for what one still knows another must not decide anew */
+    /**
+     * Creates an empty cache.
+     *
+     * @param kept the capacity, which must be equal on all owners, so that no owner applies a proposal that another treats as a duplicate
+     */
     DecidedProposals(int kept) {
         this.kept = kept;
     }
@@ -34,7 +38,7 @@ final class DecidedProposals {
         if (replies.size() > kept) replies.pollFirstEntry();
     }
 
-    /** Oldest first. */
+    /** Returns the cached replies, oldest first. */
     List<DecidedProposal> all() {
         return replies.entrySet().stream().map(decided -> DecidedProposal.newBuilder()
                 .setProposerId(decided.getKey().proposer()).setProposalId(decided.getKey().proposal()).setReply(decided.getValue()).build()).toList();

@@ -1,19 +1,23 @@
 package io.lynse.shard.owner;
 
 /**
- * How long the owner that leads waits for its own disk before another one is to lead. Counted in looks, so that a process which slept accuses nobody.
+ * Detects that the Raft leader's disk has stalled, so that leadership can be transferred. It counts polls instead of time, so that a paused process does not mistake the pause for a stall.
  *
- * @param forced where the log on disk ended at the last look
- * @param looks  in a row at which entries waited for the disk and none had got there since the one before
+ * @param forced the last fsynced log index at the previous poll
+ * @param looks the number of consecutive polls at which entries were waiting and none had been fsynced since the poll before
  */
 record DiskPatience(long forced, int looks) {
 
-    /** A look every {@link DiskWatch#LOOK}: two seconds, in which a busy disk gets something done. */
+    /** Two seconds at one poll per {@link DiskWatch#LOOK}. Even a busy disk makes some progress in that time. */
     static final int LOOKS_MAX = 20;
 
     static final DiskPatience WHOLE = new DiskPatience(-1, 0);
 
-    /** @param last where the log ends, whether or not that is on disk */
+    /**
+     * Returns the state after one more poll.
+     *
+     * @param last the last log index, whether or not it is fsynced
+     */
     DiskPatience after(long last, long forcedNow) {
         boolean waits = last > forcedNow && forcedNow == forced;
         return new DiskPatience(forcedNow, waits ? looks + 1 : 0);

@@ -9,10 +9,7 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Has another owner lead when the disk of the one that leads hangs. Ratis commits nothing that is not on the leader's own disk, whoever else has it,
- * and the others go on hearing its heartbeats: without this nothing is decided until that disk answers.
- */
+/** Transfers Raft leadership when the leader's disk stalls. Ratis commits nothing that is not on the leader's own disk, and the followers keep receiving heartbeats. Without this monitor, nothing would commit until that disk responds. */
 final class DiskWatch implements AutoCloseable {
 
     static final Duration LOOK = Duration.ofMillis(100);
@@ -23,7 +20,7 @@ final class DiskWatch implements AutoCloseable {
     private final OwnerChanges changes;
     private final Thread watching;
     private volatile boolean closed;
-    private DiskPatience patience = DiskPatience.WHOLE; // of the thread that watches
+    private DiskPatience patience = DiskPatience.WHOLE; // accessed only by the monitor thread
 
     DiskWatch(RaftServer raft, OwnerChanges changes) {
         this.raft = raft;
@@ -37,7 +34,7 @@ final class DiskWatch implements AutoCloseable {
                 Thread.sleep(LOOK);
                 try {
                     for (RaftGroupId group : raft.getGroupIds()) look(group);
-                } catch (IOException | RuntimeException again) { // the group starts, or ends
+                } catch (IOException | RuntimeException again) { // the Raft group is starting or stopping
                     patience = DiskPatience.WHOLE;
                 }
             }
@@ -54,8 +51,8 @@ final class DiskWatch implements AutoCloseable {
         patience = DiskPatience.WHOLE;
         List<Owner> others = MetadataOwner.owners(division).stream().filter(owner -> !owner.getNodeId().equals(raft.getId().toString())).toList();
         if (others.isEmpty()) return;
-        log.atWarn().addKeyValue("group", group.getUuid()).log("the disk of this node hangs: another owner is to lead the cluster's metadata");
-        // What comes of it Raft may not learn here before the disk answers. If this owner leads still, it asks again.
+        log.atWarn().addKeyValue("group", group.getUuid()).log("disk is stalled; transferring metadata leadership to another owner");
+        // Raft may not report the result until the disk responds. If this owner is still the leader, the monitor tries again.
         var _ = changes.handOver(group, others);
     }
 

@@ -3,10 +3,7 @@ package io.lynse.shard.owner;
 import io.lynse.wire.v1.OwnerReport;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Whether the others go on without this owner, which never heard of it: a majority is enough to leave one out, and from then on nobody sends
- * it anything. Raft ends there when the others refuse it their votes; that is in order then, and no fault that a restart would mend.
- */
+/** Detects that this owner was removed from the Raft group without being notified. A quorum is enough to remove an owner, which then receives no more messages. Its Raft server shuts down when the others reject its vote requests. That is expected, and is not a failure that a restart would fix. */
 final class Dismissal {
 
     private final OtherOwners others;
@@ -21,12 +18,12 @@ final class Dismissal {
         return known;
     }
 
-    /** This node is taken in again. */
+    /** Resets the detector when this node is added again. */
     void forget() {
         known = false;
     }
 
-    /** Asks the owners that this node knows, in the background; one round at a time. */
+    /** Queries the known owners in the background. At most one round runs at a time. */
     void ask(OwnerReport here) {
         if (known || !asking.compareAndSet(false, true)) return;
         Thread.ofVirtual().name("metadata-dismissal").start(() -> {

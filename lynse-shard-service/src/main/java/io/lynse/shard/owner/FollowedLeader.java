@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The leader as this node's Raft knows it. */
+/** The current leader as known to this node's Raft server. */
 final class FollowedLeader implements LeaderWatch.Raft {
 
     private static final Logger log = LoggerFactory.getLogger(FollowedLeader.class);
@@ -39,12 +39,12 @@ final class FollowedLeader implements LeaderWatch.Raft {
             String leader = info.getLeaderId().toString();
             return owners.stream().filter(owner -> owner.getNodeId().equals(leader)).findFirst().map(owner ->
                     new LeaderWatch.Led(group.getUuid(), info.getCurrentTerm(), owner, owners, new Succession.End(last.getTerm(), last.getIndex())));
-        } catch (IOException | RuntimeException notNow) { // it starts, or ends
+        } catch (IOException | RuntimeException notNow) { // the Raft group is starting or stopping
             return Optional.empty();
         }
     }
 
-    /** In the leader's name, by the message with which a leader that goes makes a follower stand. Votes are given as ever: to a log that lacks nothing. */
+    /** Starts an election by sending the local server the message that a departing leader would send. The normal voting rules still apply, so only an up-to-date log can win. */
     @Override
     public void stand(LeaderWatch.Led led) {
         var header = RaftRpcRequestProto.newBuilder()
@@ -55,7 +55,7 @@ final class FollowedLeader implements LeaderWatch.Raft {
             raft.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(header).setLeaderLastEntry(TermIndex.valueOf(led.end().term(), led.end().index()).toProto()).build());
         } catch (IOException | RuntimeException changed) {
-            log.atInfo().addKeyValue("reason", changed.toString()).log("no vote at once: Raft's time-out decides");
+            log.atInfo().addKeyValue("reason", changed.toString()).log("could not start an immediate election; waiting for the Raft election timeout");
         }
     }
 }

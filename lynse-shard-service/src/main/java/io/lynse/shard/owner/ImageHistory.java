@@ -9,27 +9,32 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The image that this owner has built, and the last changes that led to it, for those who follow. Written by the one thread that applies
- * Raft's entries, read by many.
- */
+/** The metadata image of this owner and its most recent changes, for watchers. Only the thread that applies Raft entries writes to it. Any thread may read it. */
 public final class ImageHistory {
 
-    /** @param image null: the group has not been given one yet */
+    /**
+     * An image and the Raft log index that it reflects.
+     *
+     * @param image null if the cluster has not been formed yet
+     */
     public record Held(long position, @Nullable ClusterImage image) {}
 
-    /** What came after a position. */
+    /** What changed after a position. */
     public sealed interface News {
         long position();
 
-        /** @param records of all entries after the position that was asked for, in order; none: nothing new came in time */
+        /**
+         * An incremental update.
+         *
+         * @param records the records of all entries after the requested position, in order; empty if nothing changed before the timeout
+         */
         record Changes(long position, List<MetadataRecord> records) implements News {
             public Changes {
                 records = List.copyOf(records);
             }
         }
 
-        /** The changes are not at hand any more, or the follower has none of it yet. */
+        /** A full image, sent if the changes are no longer retained or the watcher has no image yet. */
         record Whole(long position, ClusterImage image) implements News {}
     }
 
@@ -40,9 +45,13 @@ public final class ImageHistory {
     private final Condition advanced = lock.newCondition();
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private volatile Held held = new Held(0, null);
-    private long forgottenUpTo; // changes after this position are all in the deque
+    private long forgottenUpTo; // all changes after this position are in the deque
 
-    /** @param depth how many changes are kept */
+    /**
+     * Creates an empty history.
+     *
+     * @param depth the number of changes to retain
+     */
     ImageHistory(int depth) {
         this.depth = depth;
     }
@@ -51,12 +60,12 @@ public final class ImageHistory {
         return held;
     }
 
-    /** After an entry of Raft's log. An entry that changed nothing moves the position too. */
+    /** Records an applied Raft entry. An entry that changed nothing still advances the position. */
     void advance(long position, @Nullable ClusterImage image, List<MetadataRecord> records) {
         lock.lock();
         try {
             if (held.image() == null) {
-                forgottenUpTo = position; // whoever followed from before has no image that changes could be applied to
+                forgottenUpTo = position; // earlier watchers have no image to apply changes to
             } else if (!records.isEmpty()) {
                 changes.addLast(new Change(position, records));
                 if (changes.size() > depth) forgottenUpTo = changes.removeFirst().position();
@@ -68,7 +77,7 @@ public final class ImageHistory {
         }
     }
 
-    /** After a snapshot: how it came about is not known. */
+    /** Replaces the image with one from a snapshot, and discards all changes. */
     void replace(long position, @Nullable ClusterImage image) {
         lock.lock();
         try {
@@ -82,9 +91,9 @@ public final class ImageHistory {
     }
 
     /**
-     * Waits for what comes after a position, which may be of another owner that is further on. An entry that changed nothing is news, too:
-     * whoever proposed it waits until the image is built up to there.
-     * @return no changes when none came within that time
+     * Waits for an update after a position, which may come from another owner that is further ahead. An entry that changed nothing also counts as an update, because its proposer waits for the image to reach that position.
+     *
+     * @return an update without records if the wait times out
      */
     public News after(long position, long nanos) throws InterruptedException {
         lock.lock();

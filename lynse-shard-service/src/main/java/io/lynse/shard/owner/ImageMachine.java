@@ -46,10 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Decides and applies what the owners agreed on, entry by entry; the deciding itself is {@link Decision#decide}. An entry that this version
- * cannot read ends the group on this node: an owner that passed over it would decide otherwise than the rest.
- */
+/** The Raft state machine of the cluster metadata. It applies committed entries in order, using {@link Decision#decide}. An entry that this version cannot read stops the Raft group on this node, because an owner that skipped it would diverge from the others. */
 final class ImageMachine extends BaseStateMachine {
 
     private static final Logger log = LoggerFactory.getLogger(ImageMachine.class);
@@ -61,7 +58,11 @@ final class ImageMachine extends BaseStateMachine {
     private final DecidedProposals decided = new DecidedProposals(DECIDED_KEPT);
     private final Consumer<RaftClientRequest> onAppend;
 
-    /** @param onAppend told of each proposal just before it goes into the log of the leader: from then on its outcome is open */
+    /**
+     * Creates the state machine.
+     *
+     * @param onAppend called just before a proposal is appended to the leader's log, after which its outcome is in doubt
+     */
     ImageMachine(ImageHistory history, Consumer<RaftClientRequest> onAppend) {
         this.history = history;
         this.onAppend = onAppend;
@@ -72,7 +73,7 @@ final class ImageMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {
             super.initialize(server, group, raftStorage);
             storage.init(raftStorage);
-            history.replace(0, null); // the group may have been here before, and its log comes again from the start
+            history.replace(0, null); // the group may have run here before, and its log is replayed from the start
             load();
         }, IOException.class);
     }
@@ -106,7 +107,7 @@ final class ImageMachine extends BaseStateMachine {
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
-    /** Written aside, forced, then renamed: half a file under the final name would close the group for ever. */
+    /** Writes a temporary file, fsyncs it and renames it. A partial file under the final name would prevent the group from ever starting. */
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex at = getLastAppliedTermIndex();
@@ -118,7 +119,7 @@ final class ImageMachine extends BaseStateMachine {
             channel.force(true);
         }
         Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
-        // The log is cut up to here soon: the name must outlast a power cut before that does.
+        // The log is purged up to this index soon, so the rename must be durable first.
         try (var folder = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
             folder.force(true);
         }
@@ -153,14 +154,14 @@ final class ImageMachine extends BaseStateMachine {
         try {
             reply = applyOnce(position, entry.getStateMachineLogEntry());
         } catch (InvalidProtocolBufferException | IllegalArgumentException unreadable) {
-            log.atError().addKeyValue("position", position).setCause(unreadable).log("an entry of the cluster's metadata cannot be read here: this owner stops");
-            throw new IllegalStateException("entry " + position + " of the cluster's metadata cannot be read by this version", unreadable);
+            log.atError().addKeyValue("position", position).setCause(unreadable).log("cannot read a metadata log entry; stopping this metadata owner");
+            throw new IllegalStateException("metadata log entry " + position + " cannot be read by this version", unreadable);
         }
         updateLastAppliedTermIndex(entry.getTerm(), position);
         return CompletableFuture.completedFuture(Message.valueOf(shaded(reply.toByteString())));
     }
 
-    /** A proposal that was tried at two owners may be in the log twice. */
+    /** Applies an entry unless it is a duplicate. A proposal that was sent to two owners can be in the log twice. */
     private ProposeReply applyOnce(long position, StateMachineLogEntryProto entry) throws InvalidProtocolBufferException {
         var proposal = new DecidedProposals.Key(com.google.protobuf.ByteString.copyFrom(entry.getClientId().asReadOnlyByteBuffer()), entry.getCallId());
         ProposeReply known = decided.replyTo(proposal);
@@ -185,7 +186,7 @@ final class ImageMachine extends BaseStateMachine {
                 if (image == null) yield refused(position, 0, new LynseError.NotFound("cluster", "not formed yet"));
                 yield decide(position, image, entry);
             }
-            case KIND_NOT_SET -> throw new IllegalArgumentException("an entry of a newer version");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("unknown entry kind, probably written by a newer version");
         };
     }
 
@@ -212,7 +213,7 @@ final class ImageMachine extends BaseStateMachine {
         return ProposeReply.newBuilder().setPosition(position).setMetaEpoch(metaEpoch).setRefused(ErrorWire.detail(error)).build();
     }
 
-    /** Answers nothing: that Raft has confirmed the read is all that is asked; the image is then taken from the history. */
+    /** Returns nothing. The query only makes Raft confirm the read, and the caller then takes the image from the history. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -220,7 +221,7 @@ final class ImageMachine extends BaseStateMachine {
 
     @Override
     public void notifyServerShutdown(@Nullable RoleInfoProto role, boolean allServer) {
-        log.atInfo().addKeyValue("whole_server", allServer).log("Raft of the cluster's metadata ended on this node");
+        log.atInfo().addKeyValue("whole_server", allServer).log("metadata Raft server stopped on this node");
     }
 
     static ByteString shaded(com.google.protobuf.ByteString bytes) {

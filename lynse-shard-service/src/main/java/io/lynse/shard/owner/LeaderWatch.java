@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the lines to the other owners open. When that to the leader breaks and a fresh one is refused, nobody listens there any more, which is known at once:
- * the others are asked whether they are refused too, and {@link Succession} says who stands for election. At most once in a term.
+ * Starts an election as soon as the Raft leader is known to be down, and keeps the channels to the other owners open.
+ *
+ * <p>If the channel to the leader breaks and a new connection is refused, the leader's process is gone. The monitor then asks the other owners whether their connections are refused too, and {@link Succession} decides which owner becomes a candidate. An owner does this at most once per term.
  */
 final class LeaderWatch implements AutoCloseable {
 
@@ -31,16 +32,21 @@ final class LeaderWatch implements AutoCloseable {
     private static final Duration LOOK = Duration.ofMillis(50);
     private static final Duration ANSWER = Duration.ofMillis(500);
 
-    /** What Raft knows here. */
+    /** Access to the local Raft server. */
     interface Raft {
-        /** Empty: this node follows nobody. */
+        /** Returns this node's state as a follower, or empty if it follows no leader. */
         Optional<Led> led();
 
-        /** Asks for votes, whether or not the leader's time is over. */
+        /** Starts an election without waiting for the election timeout. */
         void stand(Led led);
     }
 
-    /** @param owners all of the group @param end of the log here */
+    /**
+     * The state of a Raft follower.
+     *
+     * @param owners all owners of the group
+     * @param end the end of the local log
+     */
     record Led(UUID group, long term, Owner leader, List<Owner> owners, Succession.End end) {}
 
     private final String self;
@@ -64,7 +70,7 @@ final class LeaderWatch implements AutoCloseable {
                 try {
                     raft.led().ifPresent(this::look);
                 } catch (RuntimeException again) {
-                    log.atWarn().setCause(again).log("the leader of the cluster's metadata cannot be watched");
+                    log.atWarn().setCause(again).log("failed to check the metadata leader");
                 }
             }
         } catch (InterruptedException stopped) {
@@ -74,7 +80,7 @@ final class LeaderWatch implements AutoCloseable {
 
     private void look(Led led) {
         boolean reached = false;
-        for (Owner owner : others(led)) { // all are kept connected: whoever asks for votes needs them at once
+        for (Owner owner : others(led)) { // keep all channels connected, because a candidate needs them immediately
             boolean stands = lines.stands(owner.getAddress());
             if (owner.equals(led.leader())) reached = stands;
         }
@@ -84,7 +90,7 @@ final class LeaderWatch implements AutoCloseable {
         switch (Succession.decide(self, led.end(), led.leader().getNodeId(), led.owners().stream().map(Owner::getNodeId).toList(), words)) {
             case STAND -> {
                 stoodInTerm = led.term();
-                log.atInfo().addKeyValue("leader", led.leader().getNodeId()).addKeyValue("term", led.term()).log("the leader of the cluster's metadata refuses its owners: voting at once");
+                log.atInfo().addKeyValue("leader", led.leader().getNodeId()).addKeyValue("term", led.term()).log("metadata leader refuses connections; starting an election immediately");
                 raft.stand(led);
             }
             case LEAVE_TO_ANOTHER, WAIT -> {}
@@ -95,7 +101,7 @@ final class LeaderWatch implements AutoCloseable {
         return led.owners().stream().filter(owner -> !owner.getNodeId().equals(self)).toList();
     }
 
-    /** What this owner says when another one asks. Blocks for a short time. */
+    /** Reports to another owner whether the leader refuses connections from this owner too. Blocks briefly. */
     MissesLeaderReply word(MissesLeaderRequest asked) {
         var out = MissesLeaderReply.newBuilder();
         raft.led().filter(led -> led.group().toString().equals(asked.getGroupId()) && led.term() == asked.getTerm()
@@ -104,13 +110,17 @@ final class LeaderWatch implements AutoCloseable {
         return out.build();
     }
 
-    /** @param address {@code host:port} */
+    /**
+     * Returns whether a TCP connection to an address is refused.
+     *
+     * @param address {@code host:port}
+     */
     static boolean refuses(String address) {
         int colon = address.lastIndexOf(':');
         return Knock.isRefused(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
-    /** All at once: one that hangs delays nobody else's answer. */
+    /** Queries the other owners in parallel, so that an unresponsive one does not delay the rest. */
     private Map<String, Succession.Word> ask(Led led) {
         var request = MissesLeaderRequest.newBuilder().setGroupId(led.group().toString()).setLeaderId(led.leader().getNodeId()).setTerm(led.term()).build();
         var answers = new HashMap<String, CompletableFuture<MissesLeaderReply>>();
@@ -151,7 +161,7 @@ final class LeaderWatch implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                answer.completeExceptionally(Status.INTERNAL.withDescription("no answer").asException()); // where there was one, it stays
+                answer.completeExceptionally(Status.INTERNAL.withDescription("no response").asException()); // has no effect if a response arrived
             }
         };
     }

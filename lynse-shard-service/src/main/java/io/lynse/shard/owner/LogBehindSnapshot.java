@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that ends between a snapshot of the leader and the log that is to go on behind it leaves a log that ends before the snapshot. All
- * of it is in the snapshot, or was replaced by what is. Ratis 3.3.0 drops the closed segments of such a log when it starts and keeps the open
- * one, to which nothing can be appended any more because of the gap: the owner would follow nobody again, and say nothing of it.
+ * Deletes a Raft log that ends before the latest snapshot. Such a log remains if the process dies after installing the leader's snapshot, but before the log continues past it. All its entries are in the snapshot or were superseded.
+ *
+ * <p>At startup, Ratis 3.3.0 drops the closed segments of such a log but keeps the open one. The gap then prevents any append, and the owner silently stops following the leader.
  */
 final class LogBehindSnapshot {
 
@@ -27,8 +27,9 @@ final class LogBehindSnapshot {
     private LogBehindSnapshot() {}
 
     /**
-     * Removes such a log from every group of the folder. For before Raft starts.
-     * @throws IOException if the folder cannot be read or written
+     * Deletes such a log in every group of the directory. Must be called before Raft starts.
+     *
+     * @throws IOException if the directory cannot be read or written
      */
     static void drop(Path folder, SizeInBytes entryMax) throws IOException {
         for (Path group : files(folder)) {
@@ -36,12 +37,12 @@ final class LogBehindSnapshot {
             List<LogSegmentPath> segments = segments(group.resolve("current"));
             if (segments.isEmpty() || snapshot < 0 || end(segments, entryMax) >= snapshot) continue;
             log.atWarn().addKeyValue("group", group.getFileName()).addKeyValue("snapshot", snapshot)
-                    .log("the log of the cluster's metadata ends before its snapshot here; it is begun anew behind that");
+                    .log("metadata log ends before the local snapshot; deleting it and continuing from the snapshot");
             for (LogSegmentPath segment : segments) Files.delete(segment.getPath());
         }
     }
 
-    /** The last index in a snapshot whose checksum is right; -1: there is none. */
+    /** Returns the last index of the newest snapshot with a valid checksum, or -1 if there is none. */
     private static long newestSound(List<Path> files) throws IOException {
         long newest = -1;
         for (Path path : files) {
@@ -63,7 +64,7 @@ final class LogBehindSnapshot {
         return segments;
     }
 
-    /** The last index in the log; of a segment that cannot be read the largest there is: what becomes of it is for Raft to say. */
+    /** Returns the last index in the log. If a segment is unreadable, returns the maximum value, which leaves the decision to Raft. */
     private static long end(List<LogSegmentPath> segments, SizeInBytes entryMax) {
         long[] end = {-1};
         for (LogSegmentPath segment : segments) {

@@ -57,10 +57,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Raft on this node. Idle until the node is made an owner; a node that was one is one again when it starts. Its identity in Raft is the
- * node id, so another disk under an old address is another owner.
- */
+/** The Raft server for the cluster metadata on this node. It is idle until the node is made a metadata owner, and an owner resumes its role after a restart. Its Raft identity is the node id, so a new disk at an old address is a different owner. */
 public final class MetadataOwner implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(MetadataOwner.class);
@@ -96,11 +93,11 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     /**
-     * Starts Raft, and with it the group that the folder holds, if it holds one.
+     * Starts the Raft server, and the group in its directory if there is one.
      *
-     * @param folder  Raft's own, on this node's disk
-     * @param connect opens a channel to an owner at {@code host:port}, with the cluster's key
-     * @throws IOException if the folder cannot be read or written
+     * @param folder the Raft storage directory on this node
+     * @param connect opens an authenticated channel to an owner at {@code host:port}
+     * @throws IOException if the directory cannot be read or written
      * @throws IllegalStateException if the Raft log is corrupt
      */
     public static MetadataOwner start(
@@ -121,14 +118,11 @@ public final class MetadataOwner implements AutoCloseable {
                 .build();
         raft.start();
         var owner = new MetadataOwner(raft, link, history, open, connect);
-        owner.group().ifPresent(group -> log.atInfo().addKeyValue("group", group.getUuid()).log("this node is an owner of the cluster's metadata"));
+        owner.group().ifPresent(group -> log.atInfo().addKeyValue("group", group.getUuid()).log("resuming as a metadata owner"));
         return owner;
     }
 
-    /**
-     * Whether Raft gave up on this owner, which must then be restarted: its group would go on without it, and nobody would know. That Raft ends
-     * on a node which is no owner any more is in order.
-     */
+    /** Returns whether Raft has stopped unexpectedly on this owner. The node must then be restarted, because the group would silently continue without it. Raft stopping on a removed owner is expected and does not count. */
     public boolean ended() {
         OwnerReport now = describe();
         if (!now.getClosed() || hasLeft(now)) return false;
@@ -136,21 +130,22 @@ public final class MetadataOwner implements AutoCloseable {
         return true;
     }
 
-    /** Whether the owners are others, as this node knows or has been told. */
+    /** Returns whether this node has been removed from the owners, according to its own configuration or to another owner. */
     private boolean hasLeft(OwnerReport now) {
         return dismissal.known() || now.getOwnersCount() > 0 && now.getOwnersList().stream().noneMatch(owner -> owner.getNodeId().equals(now.getNodeId()));
     }
 
-    /** Before the node stops: waits until the other owners go on without it, where there are any. @param inVain whether nobody is left who would need them */
+    /**
+     * Waits before shutdown until the other owners, if there are any, can continue without this node.
+     *
+     * @param inVain returns true if waiting is pointless because nothing needs the owners any more
+     */
     public void awaitTurnToLeave(Deadline deadline, BooleanSupplier inVain) {
         OwnerReport now = describe();
         if (now.getOwnersCount() > 1 && !now.getClosed() && !hasLeft(now)) turn.await(this::describe, () -> deadline.passed() || inVain.getAsBoolean());
     }
 
-    /**
-     * Before the node closes its port: has another owner lead, if this one does. Raft goes on to lead here until the process ends, and nothing could be decided
-     * in between.
-     */
+    /** Transfers Raft leadership if this owner is the leader. Call this before the node closes its port. Otherwise the node would remain the leader until the process exits, and nothing could commit in the meantime. */
     public void leaveLead(Duration within) {
         turn.go();
         OwnerReport now = describe();
@@ -160,38 +155,42 @@ public final class MetadataOwner implements AutoCloseable {
         try {
             changes.handOver(ownGroup(), heirs).get(within.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | LynseException stays) {
-            log.atWarn().addKeyValue("heirs", heirs.stream().map(Owner::getNodeId).toList()).addKeyValue("reason", stays.toString()).log("stops while it leads the owners of the cluster's metadata");
+            log.atWarn().addKeyValue("heirs", heirs.stream().map(Owner::getNodeId).toList()).addKeyValue("reason", stays.toString()).log("stopping while still the metadata leader; leadership transfer failed");
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** To be added to the node's gRPC server. */
+    /** Returns the Raft service to add to the node's gRPC server. */
     public RaftInbound inbound() {
         return inbound;
     }
 
-    /** Whether the leader refuses this owner, too. Blocks for a short time. */
+    /** Reports whether the leader refuses connections from this owner too. Blocks briefly. */
     public MissesLeaderReply missesLeader(MissesLeaderRequest asked) {
         return watch.word(asked);
     }
 
-    /** The image here, and what changes it. */
+    /** Returns the local image and its recent changes. */
     public ImageHistory history() {
         return history;
     }
 
-    /** The one group of this node. */
+    /** Returns this node's Raft group. A node has at most one. */
     Optional<RaftGroupId> group() {
         var ids = raft.getGroupIds().iterator();
         return ids.hasNext() ? Optional.of(ids.next()) : Optional.empty();
     }
 
-    /** @throws LynseException Unavailable if this node is no owner, or one that hears no leader: what it has may be old without end */
+    /**
+     * Verifies that this node is an owner with a known leader.
+     *
+     * @throws LynseException Unavailable if it is not, because its image could then be arbitrarily stale
+     */
     public void requireLed() {
         RaftServer.Division division = division();
         boolean led = division.getInfo().getLeaderId() != null && division.getRaftConf().getPeer(raft.getId()) != null;
-        if (!led) throw unavailable("this owner of the cluster's metadata hears no leader");
+        if (!led) throw unavailable("this metadata owner has no contact with a leader");
     }
 
     private RaftServer.Division division() {
@@ -203,14 +202,14 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private RaftGroupId ownGroup() {
-        return group().orElseThrow(() -> unavailable("node " + raft.getId() + " does not keep the cluster's metadata"));
+        return group().orElseThrow(() -> unavailable("node " + raft.getId() + " does not store the cluster metadata"));
     }
 
     /**
-     * Has an entry decided by the group. The same proposer and proposal, at whatever owner, are decided once.
+     * Proposes an entry to the Raft group. The same proposer and proposal id are applied only once, on whichever owner they arrive.
      *
      * @param proposer 16 bytes
-     * @return fails with Unavailable if it will never be decided by this attempt, with OutcomeUnknown if it may be
+     * @return a future that fails with Unavailable if this attempt can never commit, or with OutcomeUnknown if it still may
      */
     public CompletableFuture<Proposed> propose(byte[] proposer, long proposal, OwnerEntry entry) {
         RaftClientRequest request = request(RaftClientRequest.writeRequestType())
@@ -227,7 +226,7 @@ public final class MetadataOwner implements AutoCloseable {
             }
             RaftPeer leader = reply == null || reply.getNotLeaderException() == null ? null : reply.getNotLeaderException().getSuggestedLeader();
             if (leader != null && !appended) return new Proposed.Elsewhere(owner(leader));
-            String reason = "the owners of the cluster's metadata did not decide: " + cause(reply, failure);
+            String reason = "the metadata owners did not commit the change: " + cause(reply, failure);
             throw appended ? new LynseException(new LynseError.OutcomeUnknown(reason)) : unavailable(reason);
         });
     }
@@ -241,25 +240,26 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     /**
-     * The image that holds every change answered before this call.
-     * @return fails with Unavailable when a majority of the owners did not confirm it in time
+     * Reads the image linearizably: it includes every change that was acknowledged before this call.
+     *
+     * @return a future that fails with Unavailable if a quorum does not confirm the read in time
      */
     public CompletableFuture<ReadImageReply> read() {
         return confirmed().thenApply(ImageMachine::state);
     }
 
     private CompletableFuture<ImageHistory.Held> confirmed() {
-        // A single owner would confirm by itself what its last snapshot has, before it has gone through the log behind that.
+        // A single owner would otherwise confirm the state of its last snapshot before it has replayed the log after it.
         DivisionInfo info = division().getInfo();
-        if (info.isLeader() && !info.isLeaderReady()) throw unavailable("this owner of the cluster's metadata has just begun to lead");
+        if (info.isLeader() && !info.isLeaderReady()) throw unavailable("this metadata owner was just elected leader and is not ready yet");
         RaftClientRequest request = request(RaftClientRequest.readRequestType()).setClientId(self).setCallId(calls.incrementAndGet()).build();
         return submit(request).handle((reply, failure) -> {
             if (reply != null && reply.isSuccess()) return history.held();
-            throw unavailable("the owners of the cluster's metadata cannot confirm it: " + cause(reply, failure));
+            throw unavailable("the metadata owners cannot confirm the read: " + cause(reply, failure));
         });
     }
 
-    /** The image as it is here, without asking the others. */
+    /** Returns the local image without contacting other owners. It may be stale. */
     public ReadImageReply readHere() {
         return ImageMachine.state(history.held());
     }
@@ -276,13 +276,13 @@ public final class MetadataOwner implements AutoCloseable {
         }
     }
 
-    /** For callers, who see it: Ratis' own words fill many lines. */
+    /** Returns a one-line cause for callers, because Ratis messages span many lines. */
     private static String cause(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         Throwable thrown = reply != null ? reply.getException() : failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return switch (thrown) {
-            case NotLeaderException _ -> "none of them leads";
-            case LeaderNotReadyException _ -> "the one that leads is not ready yet";
-            case null -> "no reason was given";
+            case NotLeaderException _ -> "there is no leader";
+            case LeaderNotReadyException _ -> "the leader is not ready yet";
+            case null -> "unknown cause";
             default -> String.valueOf(thrown.getMessage()).lines().findFirst().orElseGet(thrown::toString);
         };
     }
@@ -291,7 +291,7 @@ public final class MetadataOwner implements AutoCloseable {
         return new LynseException(new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
     }
 
-    /** What this node is to the metadata now. */
+    /** Returns this node's status as a metadata owner. */
     public OwnerReport describe() {
         var out = OwnerReport.newBuilder().setNodeId(raft.getId().toString()).setDeparture(turn.state());
         RaftGroupId group = group().orElse(null);
@@ -312,7 +312,7 @@ public final class MetadataOwner implements AutoCloseable {
             out.addAllOwners(owners);
             RaftPeerId leader = info.getLeaderId();
             owners.stream().filter(owner -> leader != null && owner.getNodeId().equals(leader.toString())).findFirst().ifPresent(out::setLeader);
-        } catch (IOException | RuntimeException notYet) { // between the port's opening and Raft's start there is no role
+        } catch (IOException | RuntimeException notYet) { // there is no role between the opening of the port and the start of Raft
             out.setRole("").setClosed(raft.getLifeCycleState().isClosingOrClosed());
         }
         return out.build();
@@ -335,33 +335,29 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     /**
-     * Makes this node one of a group's owners, or, if it was one before and has left, lets it wait to be taken in again. One call at a time: a
-     * node has one group. The copy of a group that it has left goes when another one is formed with it.
+     * Makes this node an owner in a Raft group, or prepares a removed owner to be added again. Calls are serialized, because a node has only one group. The data of a group that the node has left is deleted when the node forms another group.
      *
-     * @param owners who forms the group now, this node among them; empty: they exist already and will take this node in
-     * @throws LynseException Conflict if it belongs to another group
+     * @param owners the founding owners, including this node; empty if the group exists and will add this node
+     * @throws LynseException Conflict if the node belongs to another group
      */
     public synchronized OwnerReport join(UUID id, List<Owner> owners) {
         var wanted = RaftGroupId.valueOf(id);
         RaftGroupId known = group().orElse(null);
         if (wanted.equals(known)) return awake(wanted, owners);
         if (known != null && !(!owners.isEmpty() && hasLeft(describe()))) {
-            throw new LynseException(new LynseError.Conflict("node " + raft.getId() + " keeps the metadata of group " + known.getUuid() + ", not of " + id));
+            throw new LynseException(new LynseError.Conflict("node " + raft.getId() + " stores the metadata of Raft group " + known.getUuid() + ", not of " + id));
         }
         if (!owners.isEmpty() && owners.stream().noneMatch(owner -> owner.getNodeId().equals(raft.getId().toString()))) {
-            throw new LynseException(LynseError.invalid("owners", "node " + raft.getId() + " is not among those who form the group"));
+            throw new LynseException(LynseError.invalid("owners", "node " + raft.getId() + " is not among the founding owners of the group"));
         }
         if (known != null) manage(GroupManagementRequest.newRemove(self, raft.getId(), calls.incrementAndGet(), known, true, false));
         manage(GroupManagementRequest.newAdd(self, raft.getId(), calls.incrementAndGet(), RaftGroup.valueOf(wanted, peers(owners)), true));
         dismissal.forget();
-        log.atInfo().addKeyValue("group", id).addKeyValue("owners", owners.size()).log("this node became an owner of the cluster's metadata");
+        log.atInfo().addKeyValue("group", id).addKeyValue("owners", owners.size()).log("this node became a metadata owner");
         return describe();
     }
 
-    /**
-     * Ratis ends the part of a node that has left, and answers nobody there. What a restart of the node would do is done for the group alone. Who belongs to a
-     * new group Ratis keeps in memory until that has a leader: a node that was stopped before has to be told again.
-     */
+    /** Restarts the Raft group on this node if needed, without restarting the node. Ratis shuts down the division of a removed owner, which then responds to no one. Ratis also keeps the peers of a new group only in memory until it has a leader, so a node that was stopped before that needs the list again. */
     private OwnerReport awake(RaftGroupId group, List<Owner> owners) {
         OwnerReport now = describe();
         boolean forgot = !owners.isEmpty() && now.getOwnersCount() == 0 && !now.getRole().isEmpty();
@@ -370,8 +366,8 @@ public final class MetadataOwner implements AutoCloseable {
         manage(GroupManagementRequest.newAdd(self, raft.getId(), calls.incrementAndGet(), RaftGroup.valueOf(group, peers(forgot ? owners : List.of())), false));
         dismissal.forget();
         log.atInfo().addKeyValue("group", group.getUuid()).log(forgot
-                ? "this node was told again who else keeps the cluster's metadata"
-                : "this node waits to be an owner of the cluster's metadata again");
+                ? "restored the list of metadata owners on this node"
+                : "waiting to be added as a metadata owner again");
         return describe();
     }
 
@@ -384,7 +380,7 @@ public final class MetadataOwner implements AutoCloseable {
         }
     }
 
-    /** Makes others the owners; see {@link OwnerChanges#change}. */
+    /** Changes the set of owners. See {@link OwnerChanges#change}. */
     public CompletableFuture<OwnerChanges.Changed> change(List<Owner> expected, List<Owner> wanted, @Nullable LeaseEpoch lease) {
         return changes.change(ownGroup(), expected, wanted, lease);
     }
@@ -396,7 +392,7 @@ public final class MetadataOwner implements AutoCloseable {
         try {
             raft.close();
         } catch (IOException failed) {
-            log.atWarn().setCause(failed).log("Raft did not end cleanly");
+            log.atWarn().setCause(failed).log("failed to close the Raft server cleanly");
         }
         lines.close();
     }

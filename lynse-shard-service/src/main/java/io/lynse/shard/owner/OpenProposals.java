@@ -6,15 +6,16 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which of the proposals under way at this node went into its log. One that did may be decided later whatever Raft answers now, also after
- * this node has lost the lead; one that did not never will be.
- */
+/** Tracks which of this node's pending proposals were appended to its log. An appended proposal may still commit, whatever Raft returns now and even after this node loses leadership. A proposal that was not appended never commits. */
 final class OpenProposals {
 
     private record Key(ClientId proposer, long proposal) {}
 
-    /** @param waiters calls that wait for the same proposal */
+    /**
+     * The state of a pending proposal.
+     *
+     * @param waiters the number of calls that wait for it
+     */
     private record Open(int waiters, boolean appended) {}
 
     private final Map<Key, Open> open = new ConcurrentHashMap<>();
@@ -27,7 +28,7 @@ final class OpenProposals {
         open.computeIfPresent(key(request), (_, known) -> new Open(known.waiters(), true));
     }
 
-    /** One call waits no longer. @return whether the proposal went into the log */
+    /** Removes one waiter, and returns whether the proposal was appended to the log. */
     boolean end(RaftClientRequest request) {
         Key key = key(request);
         @Nullable Open known = open.get(key);

@@ -13,13 +13,17 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** What the other owners of the metadata say of themselves, beside Raft. */
+/** Queries the status of the other metadata owners, outside of Raft. */
 record OtherOwners(Function<String, ManagedChannel> connect) {
 
-    /** No answer takes longer. */
+    /** The timeout of one query. */
     static final Duration ANSWER = Duration.ofMillis(500);
 
-    /** Asks those that a node knows, one after the other. @return each; without a report: it did not answer */
+    /**
+     * Queries the other owners in a report, one after another.
+     *
+     * @return the report of each owner, or empty for an owner that did not respond
+     */
     Map<Owner, Optional<OwnerReport>> ask(OwnerReport here) {
         var answers = new LinkedHashMap<Owner, Optional<OwnerReport>>();
         for (Owner owner : here.getOwnersList()) {

@@ -32,21 +32,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Makes others the owners, one step of Raft's configuration after the other. What was reached stands, so whoever asks again goes on from
- * there, at whatever owner leads then.
- */
+/** Changes the set of metadata owners, one Raft configuration change at a time. Completed steps are kept, so a retry continues from there on whichever owner is then the leader. */
 public final class OwnerChanges {
 
     private static final Logger log = LoggerFactory.getLogger(OwnerChanges.class);
 
-    /** For Ratis: its own time-out. */
+    /** Makes Ratis use its default timeout. */
     private static final long RAFT_SAYS = 0;
 
-    /**
-     * For one step: Ratis takes one at a time, a new leader is ready when the first entry of its term is committed, and a newcomer that does not
-     * answer the leader for two election time-outs is given up, which a busy machine is enough for.
-     */
+    /** How long one step is retried. Ratis runs one reconfiguration at a time, and a new leader is ready only when the first entry of its term is committed. Ratis also abandons a new peer that does not respond for two election timeouts, which can happen on a busy machine. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
@@ -58,8 +52,10 @@ public final class OwnerChanges {
     private final Supplier<OwnerReport> describe;
 
     /**
-     * @param confirmed the image that holds every change answered before
-     * @param describe  what this node is to the metadata now
+     * Creates the reconfiguration.
+     *
+     * @param confirmed reads the image linearizably
+     * @param describe returns this node's status as an owner
      */
     OwnerChanges(
             RaftServer raft, ClientId self, AtomicLong calls, Supplier<CompletableFuture<ImageHistory.Held>> confirmed, Supplier<OwnerReport> describe) {
@@ -71,18 +67,21 @@ public final class OwnerChanges {
     }
 
     /**
-     * Leads the group, step by step, to those owners; newcomers have joined before.
+     * Moves the group step by step to the target owners. New owners must have joined already.
      *
-     * @param expected who they are now, or on the way from there to those wanted; empty: whoever they are
-     * @param lease    under which it was decided; null: nobody's
-     * @return fails with Unavailable where it got stuck: what was reached stands, and asking again goes on from there; with Conflict if others
-     *     are the owners than expected, or the lease has changed hands
+     * @param expected the current owners, or an intermediate step toward the target; empty to skip the check
+     * @param lease the coordinator lease under which the change was issued, or null
+     * @return a future that fails with Unavailable if a step fails, in which case a retry continues from the completed steps; or with Conflict if the owners differ from the expected ones or the lease is superseded
      */
     CompletableFuture<Changed> change(RaftGroupId group, List<Owner> expected, List<Owner> wanted, @Nullable LeaseEpoch lease) {
         return change(group, expected, wanted, lease, Deadline.after(SETTLING));
     }
 
-    /** @param settled until when the next step may be refused for the one before it, which may be another change's */
+    /**
+     * Runs the next step and retries transient rejections.
+     *
+     * @param settled how long the step may be rejected because of an earlier step, possibly of another change
+     */
     private CompletableFuture<Changed> change(RaftGroupId group, List<Owner> expected, List<Owner> wanted, @Nullable LeaseEpoch lease, Deadline settled) {
         return step(group, expected, wanted, lease).exceptionallyCompose(failure -> {
             Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -103,7 +102,7 @@ public final class OwnerChanges {
         try {
             RaftServer.Division division = raft.getDivision(group);
             current = MetadataOwner.owners(division);
-            // What another owner has of the group may be old, and a node that has just joined has nothing yet.
+            // A follower's configuration may be stale, and a node that has just joined has none.
             if (!division.getInfo().isLeader()) return CompletableFuture.completedFuture(Changed.elsewhere(describe.get(), leader(division)));
             if (!division.getInfo().isLeaderReady()) return CompletableFuture.failedFuture(new LeaderNotReadyException(division.getMemberId()));
             next = OwnerSteps.next(current, wanted, raft.getId().toString());
@@ -114,39 +113,36 @@ public final class OwnerChanges {
         }
         if (next.isEmpty()) return CompletableFuture.completedFuture(Changed.made(describe.get()));
         if (!expected.isEmpty() && !OwnerSteps.sorted(expected).equals(current)) {
-            throw new LynseException(new LynseError.Conflict("the owners of the cluster's metadata are " + told(current) + ", not " + told(expected)));
+            throw new LynseException(new LynseError.Conflict("the metadata owners are " + told(current) + ", but the request expected " + told(expected)));
         }
         List<Owner> step = next.get();
         if (step.stream().noneMatch(owner -> owner.getNodeId().equals(raft.getId().toString()))) {
             return handOver(group, step.stream().filter(current::contains).sorted(Comparator.comparing(owner -> !wanted.contains(owner))).toList());
         }
-        // On another thread: Ratis answers under its own lock, and its next call would wait for that.
+        // Continue on another thread: Ratis completes the future under its own lock, which the next call would need.
         return stillUnder(lease).thenComposeAsync(_ -> configure(group, current, step), Thread::startVirtualThread).thenComposeAsync(reply -> {
             RaftPeer leader = reply.getNotLeaderException() == null ? null : reply.getNotLeaderException().getSuggestedLeader();
             if (leader != null) return CompletableFuture.completedFuture(Changed.elsewhere(describe.get(), MetadataOwner.owner(leader)));
-            if (!reply.isSuccess()) throw MetadataOwner.unavailable("the owners did not become " + told(step) + ": " + reply.getException());
-            log.atInfo().addKeyValue("owners", told(step)).log("the owners of the cluster's metadata changed");
+            if (!reply.isSuccess()) throw MetadataOwner.unavailable("could not change the metadata owners to " + told(step) + ": " + reply.getException());
+            log.atInfo().addKeyValue("owners", told(step)).log("metadata owners changed");
             return change(group, step, wanted, lease);
         }, Thread::startVirtualThread);
     }
 
-    /**
-     * Who decided under a lease that has changed hands may have been paused since, and what it saw may be over. The owners confirm the image
-     * first: the one of them that has just begun to lead may have built less of it than was decided.
-     */
+    /** Verifies that a lease is still current. A coordinator with a superseded lease may have been paused, so its decision may be outdated. The image is read linearizably, because a newly elected leader may not have applied all committed entries. */
     private CompletableFuture<Void> stillUnder(@Nullable LeaseEpoch lease) {
-        if (lease == null) return CompletableFuture.allOf(); // of nothing: done
+        if (lease == null) return CompletableFuture.allOf(); // an already completed future
         return confirmed.get().thenAccept(held -> {
             LeaseEpoch now = held.image() == null ? LeaseEpoch.NONE : held.image().lease().epoch();
             if (now.equals(lease)) return;
-            throw new LynseException(new LynseError.Conflict("lease " + lease + " was followed by lease " + now + ": another coordinator leads"));
+            throw new LynseException(new LynseError.Conflict("lease " + lease + " was superseded by lease " + now + ": another coordinator is the leader"));
         });
     }
 
     private Owner leader(RaftServer.Division division) {
         RaftPeerId leader = division.getInfo().getLeaderId();
         RaftPeer peer = leader == null ? null : division.getRaftConf().getPeer(leader);
-        if (peer == null) throw MetadataOwner.unavailable("this owner of the cluster's metadata knows no leader");
+        if (peer == null) throw MetadataOwner.unavailable("this metadata owner does not know the leader");
         return MetadataOwner.owner(peer);
     }
 
@@ -154,12 +150,9 @@ public final class OwnerChanges {
         return owners.stream().map(Owner::getNodeId).toList();
     }
 
-    /**
-     * Has the first of the heirs that can do so lead in place of this owner. A leader that is to leave must not lead when it does: Ratis ends its part
-     * under a lock for which a request at that moment waits for ever, and its end waits for the request.
-     */
+    /** Transfers leadership to the first successor that accepts it. A leader must step down before it is removed: Ratis shuts its division down under a lock that a concurrent request waits for, while the shutdown waits for that request. */
     CompletableFuture<Changed> handOver(RaftGroupId group, List<Owner> heirs) {
-        if (heirs.isEmpty()) throw MetadataOwner.unavailable("none of the other owners took over from the one that leads");
+        if (heirs.isEmpty()) throw MetadataOwner.unavailable("could not transfer metadata leadership to any other owner");
         Owner heir = heirs.getFirst();
         CompletableFuture<RaftClientReply> answer;
         try {
@@ -175,7 +168,7 @@ public final class OwnerChanges {
                 Thread::startVirtualThread);
     }
 
-    /** One step, if the owners are still the current ones: of two changes under way one gets stuck. */
+    /** Applies one step if the current owners are unchanged, so that one of two concurrent changes fails. */
     private CompletableFuture<RaftClientReply> configure(RaftGroupId group, List<Owner> current, List<Owner> next) {
         var change = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -190,10 +183,10 @@ public final class OwnerChanges {
     }
 
     /**
-     * How far a change got here.
+     * The progress of a change on this node.
      *
-     * @param leader     who must be asked to go on; null: the owners are those wanted
-     * @param handedOver whether this node led until now, and the owners are those of the report
+     * @param leader the owner that must continue the change, or null if the change is complete
+     * @param handedOver whether this node was the leader until now, in which case the report lists the current owners
      */
     public record Changed(OwnerReport report, @Nullable Owner leader, boolean handedOver) {
 

@@ -6,25 +6,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * From one set of owners to another, by steps that Ratis takes: one owner leaves and one comes, at most, and newcomers are never the
- * majority. An owner under a new address leaves first and comes again, for Ratis answers a change of the address alone with success and
- * does nothing.
- */
+/** Plans the steps from one set of owners to another, within the limits of Ratis. Each step removes at most one owner and adds at most one, and new owners never form a majority. An owner whose address changes is removed and then added again, because Ratis reports success for an address-only change but ignores it. */
 final class OwnerSteps {
 
     private OwnerSteps() {}
 
     /**
-     * The owners after the next step, sorted by node id; empty when those wanted are the owners.
+     * Returns the owners after the next step, sorted by node id, or empty if the target is reached.
      *
-     * @param leader node id of the one that makes the steps: it leaves last, for a step that it is no part of would be its last one
-     * @throws IllegalArgumentException if nobody or somebody twice is wanted, or the only owner under another address
+     * @param leader the node id of the leader, which is removed last because it cannot run further steps afterwards
+     * @throws IllegalArgumentException if the target is empty, contains a duplicate, or changes the address of the only owner
      */
     static Optional<List<Owner>> next(List<Owner> current, List<Owner> wanted, String leader) {
         List<Owner> goal = sorted(wanted);
-        if (goal.isEmpty()) throw new IllegalArgumentException("there must be an owner");
-        if (goal.stream().map(Owner::getNodeId).distinct().count() != goal.size()) throw new IllegalArgumentException("an owner is named twice");
+        if (goal.isEmpty()) throw new IllegalArgumentException("there must be at least one owner");
+        if (goal.stream().map(Owner::getNodeId).distinct().count() != goal.size()) throw new IllegalArgumentException("an owner is listed twice");
         if (sorted(current).equals(goal)) return Optional.empty();
         Optional<Owner> leaves = current.stream().filter(owner -> !goal.contains(owner)).min(Comparator.comparing(owner -> owner.getNodeId().equals(leader)));
         Optional<Owner> comes = goal.stream().filter(owner -> !knows(current, owner)).findFirst();

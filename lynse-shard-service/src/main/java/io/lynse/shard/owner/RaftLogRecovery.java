@@ -46,10 +46,10 @@ final class RaftLogRecovery {
     }
 
     /**
-     * Recovers the log of every Raft group in the folder.
+     * Recovers the log of every Raft group in the directory.
      *
      * @throws IllegalStateException if a segment is corrupt; that file is left unchanged
-     * @throws IOException           if the folder cannot be read or written
+     * @throws IOException if the directory cannot be read or written
      */
     static void recover(Path folder) throws IOException {
         for (Path group : LogBehindSnapshot.files(folder)) {

@@ -4,16 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Whether an owner that the leader refuses stands for election at once, instead of waiting until it has heard nothing for long enough. It
- * does only with a majority that is refused as it is: an owner whose own way to the leader is cut changes nothing, however often it asks.
- * Of those who could stand, one does, so that the vote is not split.
- */
+/** Decides whether an owner whose connection the leader refuses starts an election immediately, instead of waiting for the election timeout. It does so only if a quorum is refused as well, so an owner that is merely partitioned from the leader cannot disrupt the group. Only one of the eligible owners starts the election, to avoid a split vote. */
 final class Succession {
 
     private Succession() {}
 
-    /** Where a log ends. */
+    /** The term and index of the last entry of a log. */
     record End(long term, long index) implements Comparable<End> {
         @Override
         public int compareTo(End other) {
@@ -21,21 +17,23 @@ final class Succession {
         }
     }
 
-    /** What another owner said of the leader. */
+    /** Another owner's report on the leader. */
     record Word(boolean missesLeader, End end) {}
 
     enum Step {
-        /** This owner asks for votes now. */
+        /** This owner starts an election now. */
         STAND,
-        /** Another owner is refused as well and stands: its log is longer, or it comes first among equals. */
+        /** Another refused owner starts the election, because its log is longer or it wins the tie by node id. */
         LEAVE_TO_ANOTHER,
-        /** Too few are refused: Raft's own time-out decides. */
+        /** Too few owners are refused, so the normal election timeout applies. */
         WAIT
     }
 
     /**
-     * @param owners all of the group, the leader and this one among them
-     * @param words  of the others that answered, without the leader
+     * Decides what this owner does.
+     *
+     * @param owners all owners of the group, including the leader and this one
+     * @param words the reports of the other owners that responded, excluding the leader
      */
     static Step decide(String self, End end, String leader, List<String> owners, Map<String, Word> words) {
         if (!owners.contains(self) || self.equals(leader)) return Step.WAIT;

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owners that are stopped go one at a time: two of three are a majority, and while both are away nobody is promoted. Each says that it waits, gives
- * those that looked before that the time to say what they do, and goes when all others are there and none goes before it. Where a machine halts in
- * that moment two may go together: then promotions wait, as they would without this.
+ * Makes stopping metadata owners shut down one at a time. If two of three owners are down, there is no quorum and no replica can be promoted.
+ *
+ * <p>Each owner announces that it is waiting, and allows time for owners that checked earlier to announce their own decision. It stops when all other owners are up and none is ahead of it. If a machine pauses at that moment, two owners may stop together. Promotions are then delayed, as they would be without this class.
  */
 final class Turn {
 
@@ -35,7 +35,7 @@ final class Turn {
         return state;
     }
 
-    /** Whether the others go on without this owner, as they answered. */
+    /** Returns whether, according to their reports, the other owners can continue without this one. */
     static boolean hasCome(OwnerReport here, Map<Owner, Optional<OwnerReport>> answers) {
         return answers.values().stream().allMatch(answer -> answer.isPresent() && isThere(answer.get()) && !goesBefore(answer.get(), here));
     }
@@ -44,17 +44,17 @@ final class Turn {
         return !other.getClosed() && other.hasLeader();
     }
 
-    /** Whether or not it waited: no other owner takes this one for an heir any more. */
+    /** Announces that this owner is stopping, whether or not it waited, so that no other owner transfers leadership to it. */
     void go() {
         state = Departure.GOES;
     }
 
-    /** Others that could lead in place of this owner. */
+    /** Returns the other owners that could take over leadership. */
     List<Owner> heirs(OwnerReport here) {
         return heirs(others.ask(here));
     }
 
-    /** One that waits for its turn stays until this one is back. */
+    /** Includes owners that are waiting to stop, because they stay up until this one is back. */
     static List<Owner> heirs(Map<Owner, Optional<OwnerReport>> answers) {
         return answers.entrySet().stream()
                 .filter(answer -> answer.getValue().filter(other -> isThere(other) && other.getDeparture() != Departure.GOES).isPresent())
@@ -69,18 +69,23 @@ final class Turn {
         };
     }
 
-    /** Returns when this owner may go, or goes all the same. @param here and {@code enough} are asked again for every look */
+    /**
+     * Blocks until this owner may stop, or until the wait is aborted.
+     *
+     * @param here supplies this owner's report at every poll
+     * @param enough returns true to stop waiting
+     */
     void await(Supplier<OwnerReport> here, BooleanSupplier enough) {
         state = Departure.WAITS;
         try {
-            // Longer than it takes to ask all others: whoever did not see this node wait has said by then that it goes.
+            // Wait longer than a round of queries. Any owner that did not see this node waiting has announced its own shutdown by then.
             Thread.sleep(OtherOwners.ANSWER.multipliedBy(here.get().getOwnersCount()));
             Map<Owner, Optional<OwnerReport>> answers = others.ask(here.get());
             while (!hasCome(here.get(), answers) && !enough.getAsBoolean()) {
                 Thread.sleep(LOOK);
                 answers = others.ask(here.get());
             }
-            if (!hasCome(here.get(), answers)) log.atWarn().addKeyValue("others", told(answers)).log("stops although other owners of the cluster's metadata are away");
+            if (!hasCome(here.get(), answers)) log.atWarn().addKeyValue("others", told(answers)).log("stopping although other metadata owners are unavailable");
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
         }
@@ -89,6 +94,6 @@ final class Turn {
 
     private static Map<String, String> told(Map<Owner, Optional<OwnerReport>> answers) {
         return answers.entrySet().stream().collect(Collectors.toMap(
-                other -> other.getKey().getAddress(), other -> other.getValue().map(report -> isThere(report) ? report.getDeparture().name() : "no leader known").orElse("silent")));
+                other -> other.getKey().getAddress(), other -> other.getValue().map(report -> isThere(report) ? report.getDeparture().name() : "no leader known").orElse("unresponsive")));
     }
 }

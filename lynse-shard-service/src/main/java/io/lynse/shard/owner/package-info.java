@@ -1,7 +1,4 @@
-/**
- * This node as an owner of the cluster's metadata: one voter of the Raft group that decides what the cluster is (DESIGN.md section 7).
- * A node that is no owner runs all of this idle, and can be asked what it is.
- */
+/** This node as a metadata owner: a voter in the Raft group that stores the cluster metadata. On a node that is not an owner, the Raft server is idle and only reports its status. */
 @NullMarked
 package io.lynse.shard.owner;
 

@@ -4,10 +4,10 @@ import io.lynse.shard.replication.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * What a frame carries of an entry, as the log takes it.
+ * The part of a log entry that one frame carries, in the log's format.
  *
- * @param type       of the entry, see the log's frames
- * @param entryBytes of the whole entry
- * @param bytes      position to limit: nobody writes to it, whoever reads it duplicates it
+ * @param type the entry type, as in the log's frames
+ * @param entryBytes the size of the complete entry
+ * @param bytes the content, from position to limit; it must not be modified, and readers must duplicate the buffer
  */
 record EntryPart(int type, int version, long entryBytes, ByteBuffer bytes) implements Payload {}

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** For whom a primary's log is kept. For the driver's thread. */
+/** Registers the followers for which the primary's log must retain entries. Confined to the driver thread. */
 final class Followers {
 
     private final ReplicatedLog log;
@@ -20,19 +20,19 @@ final class Followers {
         this.log = log;
     }
 
-    /** Greeted, or sent entries, as a member of this group. */
+    /** Registers a member to which a stream was started or entries were sent. */
     void register(MemberImage member) {
         NodeId node = member.nodeId();
         if (node != null && registered.add(node)) log.register(node);
     }
 
-    /** It has everything up to there on disk, reconciled in the epoch that is led here. */
+    /** Records that the member has the log up to this LSN on disk, reconciled in the current epoch. */
     void confirmed(MemberImage member, Lsn durable) {
         NodeId node = member.nodeId();
         if (node != null && registered.contains(node)) log.confirmed(node, durable);
     }
 
-    /** Who was taken out confirms nothing any more, and would have the log kept up to its limit. */
+    /** Unregisters nodes that have left the group. They send no more confirmations, so the log would otherwise grow to its retention limit. */
     void keepOnly(List<MemberImage> members) {
         registered.removeIf(node -> {
             if (members.stream().anyMatch(member -> member.is(node))) return false;
@@ -41,7 +41,7 @@ final class Followers {
         });
     }
 
-    /** Of an epoch that is over nobody has confirmed anything. */
+    /** Unregisters all followers when the epoch changes, because their confirmations were valid only in the old epoch. */
     void under(Epoch led) {
         if (led.equals(leading)) return;
         leading = led;

@@ -7,16 +7,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Where the cluster's metadata is decided. */
+/** A shard group's access to the cluster metadata. */
 public interface GroupMetadata {
 
     /**
-     * Has a command decided, if there is one, and then reads the group.
+     * Submits a command, if there is one, and then reads the group.
      *
-     * @param owners  addresses of the nodes that keep the metadata ({@code http://host:port})
-     * @param command null: only read
-     * @return the group as it is after that, whether the command was accepted or refused; fails, soon, if nobody tells: then the command may
-     *         be accepted, now or later
+     * @param owners the addresses of the metadata owners ({@code http://host:port})
+     * @param command the command, or null to only read
+     * @return the group after the command, whether it was accepted or rejected. The future fails promptly if no owner responds; the command may then still be accepted, now or later.
      */
     CompletableFuture<ShardGroupImage> ask(List<String> owners, ShardGroupId group, @Nullable Command command);
 }

@@ -6,17 +6,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The end of a node's work, as coordinators see it: they are told by their probes, and while they still come, another member may be made
- * the primary. Safe for use by several threads.
+ * Tracks a node's graceful shutdown. Coordinators learn of the shutdown from their probes. As long as probes arrive, a coordinator can promote another member.
+ * <p>This class is thread-safe.
  */
 final class Leaving {
 
     private static final Duration LOOK = Duration.ofMillis(5);
 
-    /** Without a probe for that long, or for twice the last time between two, nobody is there who could have another member lead. */
+    /** If no probe arrives for this long, or for twice the last probe interval if that is longer, no coordinator is available to promote another member. */
     private static final long UNHEARD_NANOS_MIN = Duration.ofSeconds(2).toNanos();
 
-    /** Without a probe for that long the cluster is stopped as a whole, or it was given up: a coordinator that restarts is back by then. */
+    /** If no probe arrives for this long, the whole cluster is stopped or abandoned. A restarting coordinator would be back by then. */
     private static final long ABANDONED_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier nanos;
@@ -29,14 +29,14 @@ final class Leaving {
         probedAt = nanos.getAsLong();
     }
 
-    /** A coordinator looked at this node. */
+    /** Records a probe from a coordinator. */
     void probed() {
         long now = nanos.getAsLong();
         between = now - probedAt;
         probedAt = now;
     }
 
-    /** Whether no coordinator looks at this node any more, so that nothing it waits for will come. */
+    /** Returns whether coordinators have stopped probing this node, so that waiting for them is pointless. */
     boolean isAbandoned() {
         return unheardFor(patience(ABANDONED_NANOS));
     }
@@ -53,15 +53,15 @@ final class Leaving {
         return begun;
     }
 
-    /** Begins, and waits as long as {@code leads} and a coordinator is there, at most {@code longest}. */
+    /** Starts the shutdown. Waits while {@code isPrimary} is true and probes keep arriving, for at most {@code maxWait}. */
     void begin(BooleanSupplier leads, Duration longest) {
-        probedAt = nanos.getAsLong(); // the next probe is the first that tells
-        long patience = patience(UNHEARD_NANOS_MIN); // by the pace until now: the first probe from here on comes sooner than the next
+        probedAt = nanos.getAsLong(); // only the next probe can learn of the shutdown
+        long patience = patience(UNHEARD_NANOS_MIN); // use the interval measured so far, because the next one is shortened by the reset above
         begun = true;
         until(() -> !leads.getAsBoolean() || unheardFor(patience), Deadline.after(longest));
     }
 
-    /** @return whether it was so before the deadline, and before the thread was interrupted */
+    /** Polls a condition, and returns whether it became true before the deadline passed or the thread was interrupted. */
     static boolean until(BooleanSupplier done, Deadline deadline) {
         while (!done.getAsBoolean()) {
             if (deadline.passed()) return false;

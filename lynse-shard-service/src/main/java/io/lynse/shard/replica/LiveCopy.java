@@ -12,28 +12,32 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy that is this node's now, and what its log tells the core. Files may put another one in its place: what is still told of the old
- * one, and waits in the queue, is dropped then. For the driver's thread, where nothing else is said.
+ * Holds the node's current storage and forwards the events of its log to the core. Installing a snapshot replaces the storage. Queued events from the old storage are then dropped.
+ * <p>Confined to the driver thread unless a method says otherwise.
  */
 final class LiveCopy {
 
-    /** What the protocol remembers of an applied entry: the result itself is the engine's to know. */
+    /** The outcome that the protocol caches for an applied entry. The engine keeps the actual result. */
     private record Done(boolean isRemembered) implements Outcome {}
 
     private final MemberLoop loop;
-    private long cuts; // a force from before a cut says nothing of what came behind it
-    private volatile long cutsSeen; // the same, for the log's thread
+    private long cuts; // an fsync from before a truncation does not cover the entries appended after it
+    private volatile long cutsSeen; // the same count, published for the log's thread
     private Lsn first = Lsn.NONE;
-    private volatile @Nullable OwnCopy copy; // null: this node's copy is lost
+    private volatile @Nullable OwnCopy copy; // null if the local data is lost
     private volatile Lsn committed = Lsn.NONE;
 
-    /** @param found null: this node's copy is lost */
+    /**
+     * Creates the holder.
+     *
+     * @param found the recovered log, or null if the local data is lost
+     */
     LiveCopy(MemberLoop loop, @Nullable ReplicatedLog found) {
         this.loop = loop;
         if (found != null) become(found);
     }
 
-    /** That log is this node's from now on. */
+    /** Makes the given log the current one. */
     void become(ReplicatedLog log) {
         OwnCopy now = OwnCopy.of(log);
         copy = now;
@@ -60,13 +64,17 @@ final class LiveCopy {
         log.listenSums((lsn, sum) -> tell(now, new Event.Summed(lsn, SumBytes.of(sum))));
     }
 
-    /** An entry at which all members sum up their rows. */
+    /** Appends an entry at which all members compute a checksum of their rows. */
     void appendSum(Lsn lsn, Epoch epoch) {
         dropHalfEntry();
         log().appendSum(lsn, epoch);
     }
 
-    /** @param sound completes when all of this copy was read again, and is what was written */
+    /**
+     * Notifies the core when a verification succeeds.
+     *
+     * @param sound completes when all local data has been verified and is intact
+     */
     void verify(Lsn lsn, CompletableFuture<Void> sound) {
         OwnCopy read = require();
         sound.thenRun(() -> tell(read, new Event.Verified(lsn)));
@@ -78,21 +86,25 @@ final class LiveCopy {
         });
     }
 
-    /** Its log ends, and files take its place: what it says of that is no news. */
+    /** Detaches the current log before a snapshot replaces it. Its later events are ignored. */
     void end() {
         dropHalfEntry();
         copy = null;
     }
 
-    /** Null: it is lost. Safe for use by several threads. */
+    /** Returns the current session, or null if the local data is lost. This method is thread-safe. */
     @Nullable OwnCopy now() {
         return copy;
     }
 
-    /** @throws IllegalStateException if it is lost */
+    /**
+     * Returns the current session.
+     *
+     * @throws IllegalStateException if the local data is lost
+     */
     OwnCopy require() {
         OwnCopy now = copy;
-        if (now == null) throw new IllegalStateException("this node's copy is lost");
+        if (now == null) throw new IllegalStateException("The local data of this node is lost and must be rebuilt");
         return now;
     }
 
@@ -105,7 +117,7 @@ final class LiveCopy {
         return now != null && write.isFor(now.log());
     }
 
-    /** How far its log is committed, as far as is known. Safe for use by several threads. */
+    /** Returns the highest LSN known to be committed. This method is thread-safe. */
     Lsn committed() {
         return committed;
     }
@@ -118,7 +130,7 @@ final class LiveCopy {
     void truncate(Lsn from) {
         dropHalfEntry();
         log().truncateFrom(from);
-        // What the log's thread said of forces until now waits in the queue, and concerns entries that may be gone.
+        // Fsync notifications that are already queued may cover truncated entries, and must be ignored.
         cuts++;
         cutsSeen = cuts;
     }
@@ -128,7 +140,7 @@ final class LiveCopy {
         if (now != null) now.open().drop();
     }
 
-    /** Where the log begins, if it let go of entries since this was asked last; null: it did not. */
+    /** Returns the first LSN of the log if it has changed since the last call, or null otherwise. */
     @Nullable Lsn trimmed() {
         OwnCopy now = copy;
         if (now == null || now.log().firstLsn().equals(first)) return null;

@@ -43,22 +43,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node as a member of a shard group: writes, reads, views and the other members' messages go to its protocol core, from its first
- * view on. Until then the node is its own authority, and nothing of this is at work. Safe for use by several threads.
+ * The node's entry point to replication. Once the node has received its first view, the driver passes writes, reads, views and messages from other members to the protocol core. Until then, the node runs standalone and the core is not started.
+ * <p>This class is thread-safe.
  */
 public final class MemberDriver implements AutoCloseable {
 
     public static final ReplicationSettings SETTINGS = settings(ReplicationSettings.DEFAULT.replicationTimeout(), ReplicationSettings.DEFAULT.checksumInterval());
 
-    /** Results are remembered by the engine; here only so many that a request that comes again soon is not appended again. */
+    /** The engine holds the full deduplication table. The core caches only enough results to avoid appending a prompt retry again. */
     private static final int REMEMBERED_LSNS = 10_000;
 
     private static final int REQUESTS_MAX = 10_000;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    /** How long a default read waits to be confirmed. Whoever asks may do better elsewhere; a primary that hangs confirms nothing. */
+    /** How long a default read waits for confirmation. A hung primary never confirms, and the caller may succeed on another member. */
     private static final Duration CONFIRM_MAX = Duration.ofSeconds(1);
-    /** A member that does not even say how it is by then hangs. */
+    /** A member that does not return its status within this time is considered hung. */
     private static final Duration LOOK_MAX = Duration.ofSeconds(5);
 
     private final NodeCopy storage;
@@ -77,16 +77,18 @@ public final class MemberDriver implements AutoCloseable {
     private record Running(MemberLoop loop, RunningMember member) {}
 
     /**
-     * What a probe brings back.
+     * The response to a coordinator's probe.
      *
-     * @param refusal   why its view is not followed; empty: it is, or was no newer one
-     * @param unreached why this node does not reach others of its group now, by their addresses
+     * @param refusal why the probe's view was rejected; empty if it was adopted or was not newer
+     * @param unreached the members that this node cannot reach, as a map from address to reason
      */
     public record Seen(Optional<String> refusal, MemberReport report, Map<String, String> unreached) {}
 
     /**
-     * @param replicationTimeout without progress for that long a replica is marked stale
-     * @param checksumInterval   between two comparisons of the members' rows
+     * Returns the default settings with the given overrides.
+     *
+     * @param replicationTimeout how long a replica may make no progress before it is marked stale
+     * @param checksumInterval the interval between checksum comparisons
      */
     public static ReplicationSettings settings(Duration replicationTimeout, Duration checksumInterval) {
         ReplicationSettings usual = ReplicationSettings.DEFAULT;
@@ -109,10 +111,10 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Goes on from what the node is. Close it before the engine.
+     * Starts the driver from the node's persisted state. The driver must be closed before the engine.
      *
-     * @param refill closed with this
-     * @param nanos  the monotonic clock
+     * @param refill closed together with the driver
+     * @param nanos the monotonic clock
      */
     public static MemberDriver start(
             NodeCopy storage, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
@@ -140,7 +142,7 @@ public final class MemberDriver implements AutoCloseable {
         return begun;
     }
 
-    /** Write ids and results are left out: a request that comes again is found out by the engine when it applies it. */
+    /** Reads the log state for the core. Write ids and results are omitted, because the engine detects a duplicate when it applies the entry. */
     private static MemberLog.Found found(@Nullable ReplicatedLog log) {
         if (log == null) return MemberLog.Found.NOTHING;
         log.sync(log.lastLsn()).join();
@@ -148,11 +150,11 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * A coordinator shows the group, or only asks how this node is.
+     * Handles a coordinator's probe: processes its view, if there is one, and returns this node's status.
      *
-     * @param view null: none
-     * @param uri  the address under which the caller knows this node
-     * @throws LynseException Unavailable if there is no answer by the deadline
+     * @param view the view, or null if the probe only requests the status
+     * @param uri the address at which the caller knows this node
+     * @throws LynseException Unavailable if the member does not respond by the deadline
      */
     public Seen see(@Nullable GroupView view, String uri, Deadline deadline) {
         if (view != null) leaving.probed();
@@ -172,8 +174,9 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Whether a write with this fence could be taken now, as far as that can be told at once.
-     * @throws LynseException StaleEpoch, NotPrimary
+     * Checks, without blocking, that this node is the primary for the given fence.
+     *
+     * @throws LynseException StaleEpoch or NotPrimary
      */
     public void requireLeading(Fence fence) {
         if (MembershipPolicy.onFence(membership.situation(), fence, Purpose.WRITE) instanceof FenceDecision.Refuse(LynseError error)) {
@@ -182,13 +185,11 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Writes an entry.
+     * Replicates an entry.
      *
-     * @param memory   where it lies; kept until nobody needs it
-     * @param deadline of whoever waits
-     * @return completes when the entry is committed and applied, on the thread that applies; a request that came before, by its write id,
-     *         gets what the first one got. Fails with LynseException: OutcomeUnknown if it was appended and nobody knows more; all
-     *         others say that it was not
+     * @param memory the memory that holds the entry; it is retained until the entry is no longer needed
+     * @param deadline the caller's deadline
+     * @return a future that completes on the apply thread when the entry is committed and applied. A retry with the same write id gets the original result. The future fails with a LynseException: OutcomeUnknown means that the entry was appended and may still commit, and any other error means that it was not appended.
      */
     public CompletableFuture<Applied> write(Fence fence, ParsedEntry entry, RequestMemory memory, Deadline deadline) {
         requireLeading(fence);
@@ -211,9 +212,9 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Waits until a read with this fence may be answered here: all that was acknowledged before is applied. A replica has that confirmed by
-     * its primary; whoever asks for no confirmation gets what is applied.
-     * @throws LynseException StaleEpoch, NotPrimary; Unavailable if it is not confirmed soon, or if this node's copy is lost
+     * Waits until a read with this fence can be served, that is, until all previously acknowledged writes are applied. A replica needs a confirmation from its primary. An unconfirmed read sees whatever is applied.
+     *
+     * @throws LynseException StaleEpoch or NotPrimary; Unavailable if the confirmation times out or the local data is lost
      */
     public void read(Fence fence, Consistency consistency, Deadline deadline) {
         String lost = storage.quarantineReason();
@@ -227,23 +228,23 @@ public final class MemberDriver implements AutoCloseable {
         takeRequest();
         try {
             var answer = new CompletableFuture<Answer>();
-            // A strong read waits longer: a replica that is gone must have been left out before.
+            // A strong read waits longer, because a dead replica must first be removed from the in-sync set.
             Deadline wait = consistency == Consistency.STRONG ? deadline : deadline.atMost(CONFIRM_MAX);
             long until = nanos.getAsLong() + wait.remainingNanos();
             now.loop().later(() -> now.member().read(fence, consistency, until, answer::complete, reason -> answer.complete(new Answer.Unknown(reason))));
-            // It answers by then; if it hangs, whoever asks goes elsewhere.
+            // The core replies by its own deadline. This timeout covers a hung member, so that the caller can try another one.
             switch (await(answer, consistency == Consistency.STRONG ? deadline : deadline.atMost(CONFIRM_MAX.multipliedBy(2)))) {
                 case Answer.Readable _ -> {}
                 case Answer.Refused(LynseError error) -> throw new LynseException(error);
                 case Answer.Unknown(String reason) -> throw new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
-                case Answer.Written _ -> throw new IllegalStateException("a read is not answered by that it is written");
+                case Answer.Written _ -> throw new IllegalStateException("Unexpected write result for a read request");
             }
         } finally {
             requests.release();
         }
     }
 
-    /** A restarted primary that never had a replica has everything that was acknowledged: nobody else could have taken a write meanwhile. */
+    /** Returns whether a restarted primary can serve a read before it is promoted again. Without replicas, no other member could have accepted a write in the meantime. */
     private boolean mayReadUnpromoted(Fence fence) {
         Standing.Place place = membership.situation().standing().place();
         return place != null && place.view().replicas().isEmpty() && storage.quarantineReason() == null
@@ -252,51 +253,53 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Takes no new write, so that another member can lead, and waits until everything is committed; or goes on.
+     * Starts or cancels a switchover. When starting, rejects new writes and waits until all entries are committed.
      *
-     * @param begin false: the switchover was given up
-     * @return whether it has handed over: all is committed. False also at the deadline, where it is still on its way
-     * @throws LynseException StaleEpoch, NotPrimary
+     * @param begin true to start the switchover, false to cancel it
+     * @return whether all entries are committed; false if the deadline passed first or the switchover was cancelled
+     * @throws LynseException StaleEpoch or NotPrimary
      */
     public boolean handOver(Fence fence, boolean begin, Deadline deadline) {
         requireLeading(fence);
         Running now = running;
         if (now == null || !await(now.loop().ask(() -> now.member().handOver(fence, begin)), deadline)) {
-            throw new LynseException(new LynseError.NotPrimary(fence.group(), "it leads no more"));
+            throw new LynseException(new LynseError.NotPrimary(fence.group(), "the node is no longer the primary"));
         }
         return begin && Leaving.until(() -> await(now.loop().ask(now.member()::report), deadline).handedOver(), deadline);
     }
 
     /**
-     * An operator wants this replica's copy rebuilt: it is given up, and filled from files.
-     * @throws LynseException Conflict if this node leads, or does not follow the group in that epoch yet
+     * Marks this replica's data for rebuild at an operator's request.
+     *
+     * @throws LynseException Conflict if this node is the primary, or does not follow the group in that epoch yet
      */
     public void giveUpCopy(Fence fence, Deadline deadline) {
         Running now = running;
         if (now == null || !await(now.loop().ask(() -> now.member().giveUpCopy(fence)), deadline)) {
-            throw new LynseException(new LynseError.Conflict("this node is no replica that follows shard group " + fence.group() + " in epoch " + fence.epoch()));
+            throw new LynseException(new LynseError.Conflict("this node is not a replica of shard group " + fence.group() + " in epoch " + fence.epoch()));
         }
     }
 
-    /** Why this member takes part no more: nothing but another start of the process changes that. Null: it does, or there is none. */
+    /** Returns the fatal error that stopped replication, or null if there is none. Only a restart of the process clears it. */
     public @Nullable String failure() {
         Running now = running;
         return now == null ? null : now.member().failure();
     }
 
-    /** Whether this node is being stopped. */
+    /** Returns whether this node is shutting down. */
     public boolean isDraining() {
         return leaving.begun();
     }
 
-    /** Whether no coordinator has looked at this node for so long that whoever stops it waits in vain for the cluster. */
+    /** Returns whether coordinators have stopped probing this node, so that a shutdown should not wait for the cluster. */
     public boolean isAbandoned() {
         return leaving.isAbandoned();
     }
 
     /**
-     * Before the node stops: as long as it leads, all its replicas are stale and a coordinator is there, waits until one of them could follow.
-     * @throws LynseException Unavailable if the member hangs
+     * Before shutdown, waits until a replica could take over. Waits only while this node is the primary, all its replicas are stale, and a coordinator is probing it.
+     *
+     * @throws LynseException Unavailable if the member is hung
      */
     public void awaitReplica(Deadline deadline) {
         Running now = running;
@@ -304,9 +307,9 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Before the node stops: coordinators learn by their probes that another member should lead, and this waits until one does.
-     * It does not wait where no other one could, nor where nobody probes any more.
-     * @throws LynseException Unavailable if the member hangs
+     * Before shutdown, signals to probing coordinators that another member should be promoted, and waits for the promotion. Does not wait if no other member is in sync, or if the probes stop.
+     *
+     * @throws LynseException Unavailable if the member is hung
      */
     public void drain(Duration longest) {
         Running now = running;
@@ -315,7 +318,7 @@ public final class MemberDriver implements AutoCloseable {
         leaving.begin(() -> await(now.loop().ask(now.member()::leadsOthers), deadline), longest);
     }
 
-    /** Whether this node leads members that its writes wait for. Also true where the member does not answer within a second: whoever stops has no time for more. */
+    /** Returns whether this node is a primary with in-sync replicas. Also returns true if the member does not respond within a second, because a shutdown cannot wait longer. */
     public boolean leadsOthers() {
         Running now = running;
         if (now == null) return false;
@@ -326,17 +329,17 @@ public final class MemberDriver implements AutoCloseable {
         }
     }
 
-    /** Whether messages of that group are for this node. */
+    /** Returns whether this node is a member of the given cluster and group. */
     public boolean belongsTo(String clusterId, ShardGroupId group) {
         Standing.Place place = membership.situation().standing().place();
         return running != null && place != null && place.view().clusterId().equals(clusterId) && place.view().group().equals(group);
     }
 
     /**
-     * Another member tells something.
+     * Handles a message from another member.
      *
-     * @param taken run when the message needs no memory any more: then another one may come
-     * @throws IllegalArgumentException if it is no message
+     * @param taken run when the message has been processed and no longer needs memory, so that the next one can be received
+     * @throws IllegalArgumentException if the message is malformed
      */
     public void received(MemberImage from, MemberMessage message, Runnable taken) {
         Running now = running;
@@ -351,20 +354,20 @@ public final class MemberDriver implements AutoCloseable {
         });
     }
 
-    /** How far this node's copy by files is. */
+    /** Returns the progress of this node's rebuild. */
     public CatchUpProgress catchUp() {
         return refill.progress();
     }
 
     private void takeRequest() {
-        if (!requests.tryAcquire()) throw new LynseException(new LynseError.Overloaded("too many requests wait for this member", RETRY_AFTER));
+        if (!requests.tryAcquire()) throw new LynseException(new LynseError.Overloaded("too many requests are waiting for this member", RETRY_AFTER));
     }
 
     private static <T> T await(CompletableFuture<T> answer, Deadline deadline) {
         try {
             return answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            throw new LynseException(new LynseError.Unavailable("this member did not answer in time", RETRY_AFTER), late);
+            throw new LynseException(new LynseError.Unavailable("this member did not respond in time", RETRY_AFTER), late);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw stopping();
@@ -383,7 +386,7 @@ public final class MemberDriver implements AutoCloseable {
         closed = true;
         Running now = running;
         if (now != null) {
-            storage.stopWaitingForDiskSpace(); // the member may wait for that
+            storage.stopWaitingForDiskSpace(); // the member may be waiting for free disk space
             now.loop().close();
             now.member().close();
         }

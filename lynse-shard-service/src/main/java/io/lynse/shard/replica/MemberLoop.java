@@ -12,17 +12,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The one thread that owns a member's protocol core. Work waits in its queue, which others bound: requests by their number, messages by
- * what the receiver asks of the network, news of the log by its entries.
- */
+/** The single thread that owns a member's protocol core. Its queue is unbounded, but each producer is bounded: requests by a count, messages by network flow control, and log events by the number of entries. */
 final class MemberLoop implements AutoCloseable {
 
-    /** What is done on the thread. */
+    /** The handler that runs on the loop thread. */
     interface Member {
         void on(Event event);
 
-        /** Nothing is taken for granted any more: what was to be done failed. */
+        /** Called when a task has thrown. The member's state can no longer be trusted. */
         void failed(Throwable cause);
     }
 
@@ -36,7 +33,11 @@ final class MemberLoop implements AutoCloseable {
     private @Nullable Member member;
     private volatile boolean stopping;
 
-    /** @param nanos the monotonic clock */
+    /**
+     * Creates a loop that is not started yet.
+     *
+     * @param nanos the monotonic clock
+     */
     MemberLoop(LongSupplier nanos) {
         this.nanos = nanos;
     }
@@ -46,7 +47,7 @@ final class MemberLoop implements AutoCloseable {
         thread.start();
     }
 
-    /** Has work done on the thread, after what waits there; never, once the loop has ended. */
+    /** Queues a task for the loop thread. The task never runs if the loop has stopped. */
     void later(Runnable work) {
         queue.add(work);
     }
@@ -55,12 +56,12 @@ final class MemberLoop implements AutoCloseable {
         later(() -> now(event));
     }
 
-    /** On the thread itself. */
+    /** Processes an event immediately. Must be called on the loop thread. */
     void now(Event event) {
         member().on(event);
     }
 
-    /** @return what the work gives; fails as the work does, or when the loop ends before */
+    /** Queues a task and returns its result. The future fails if the task throws, and never completes if the loop stops first. */
     <T> CompletableFuture<T> ask(Supplier<T> work) {
         var answer = new CompletableFuture<T>();
         later(() -> {
@@ -74,7 +75,7 @@ final class MemberLoop implements AutoCloseable {
         return answer;
     }
 
-    /** On the thread itself: waits a while for what others do. @return whether the loop goes on */
+    /** Sleeps briefly before a retry, and returns whether the loop is still running. Must be called on the loop thread. */
     boolean pause() {
         LockSupport.parkNanos(PAUSE_NANOS);
         return !stopping;
@@ -82,7 +83,7 @@ final class MemberLoop implements AutoCloseable {
 
     private Member member() {
         Member owned = member;
-        if (owned == null) throw new IllegalStateException("not started");
+        if (owned == null) throw new IllegalStateException("The member loop is not started");
         return owned;
     }
 
@@ -90,7 +91,7 @@ final class MemberLoop implements AutoCloseable {
         long tickAt = nanos.getAsLong();
         while (!stopping) {
             Runnable work = next(tickAt - nanos.getAsLong());
-            // All that is there comes before the tick: what arrived in time is not late because this thread was.
+            // Run all queued tasks before the tick, so that a delay of this thread cannot time out a message that arrived in time.
             for (int left = queue.size(); work != null; work = left-- > 0 ? queue.poll() : null) carryOut(work);
             long now = nanos.getAsLong();
             if (now - tickAt < 0) continue;
@@ -103,7 +104,7 @@ final class MemberLoop implements AutoCloseable {
         try {
             return queue.poll(Math.max(0, waitNanos), TimeUnit.NANOSECONDS);
         } catch (InterruptedException stray) {
-            return null; // nobody has a reason to interrupt this thread
+            return null; // interrupts are not used to stop this thread
         }
     }
 
@@ -111,13 +112,13 @@ final class MemberLoop implements AutoCloseable {
         if (stopping) return;
         try {
             work.run();
-        } catch (Throwable failed) { // whatever it is: an effect left out would break a promise
-            log.atError().setCause(failed).log("this member takes part no more");
+        } catch (Throwable failed) { // any failure is fatal, because a skipped effect could violate the protocol's guarantees
+            log.atError().setCause(failed).log("replication stopped after a fatal error; restart the node");
             member().failed(failed);
         }
     }
 
-    /** Ends after what is being done; what waits is dropped. */
+    /** Stops the loop after the current task. Queued tasks are dropped. */
     @Override
     public void close() {
         stopping = true;

@@ -35,17 +35,21 @@ import io.lynse.wire.v1.MemberMessage.EntryFrame;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** {@link ReplicationMessage} as it travels. Bytes of entries are not copied. */
+/** Converts {@link ReplicationMessage} to and from protobuf. Entry bytes are not copied. */
 final class MessageWire {
 
-    /** Most that one frame may carry. */
+    /** The maximum payload size of one frame. */
     static final int FRAME_BYTES_MAX = 1 << 20;
 
     private static final int WRITE_ID_BYTES = 16;
 
     private MessageWire() {}
 
-    /** @throws IllegalArgumentException if a frame's content is no {@link EntryPart}, or a checksum no {@link SumBytes} */
+    /**
+     * Encodes a message.
+     *
+     * @throws IllegalArgumentException if a frame's payload is not an {@link EntryPart}, or a checksum is not an {@link SumBytes}
+     */
     static MemberMessage message(ReplicationMessage message) {
         var out = MemberMessage.newBuilder()
                 .setFence(io.lynse.wire.v1.Fence.newBuilder().setGroup(message.fence().group().value()).setPrimaryEpoch(message.epoch().value()));
@@ -86,9 +90,13 @@ final class MessageWire {
         };
     }
 
-    /** @throws IllegalArgumentException if it says what no message can say */
+    /**
+     * Decodes a message.
+     *
+     * @throws IllegalArgumentException if the message is malformed
+     */
     static ReplicationMessage message(MemberMessage message) {
-        if (!message.hasFence()) throw new IllegalArgumentException(message.hasIntroduction() ? "an introduction comes first, and once" : "a message names its group");
+        if (!message.hasFence()) throw new IllegalArgumentException(message.hasIntroduction() ? "An introduction is allowed only as the first message" : "The message has no fence with its group and epoch");
         var fence = new Fence(new ShardGroupId(message.getFence().getGroup()), new Epoch(message.getFence().getPrimaryEpoch()));
         long stream = message.getStream();
         return switch (message.getWhatCase()) {
@@ -110,19 +118,23 @@ final class MessageWire {
             case MAY_READ -> new MayRead(fence, stream, message.getMayRead().getRound(), new Lsn(message.getMayRead().getCommitted()));
             case STILL_PRIMARY -> new StillPrimary(fence, stream, message.getStillPrimary().getRound());
             case CONFIRMED -> new Confirmed(fence, stream, message.getConfirmed().getRound());
-            case INTRODUCTION -> throw new IllegalArgumentException("an introduction comes first, and once");
-            case WHAT_NOT_SET -> throw new IllegalArgumentException("a message of a newer version, unknown here");
+            case INTRODUCTION -> throw new IllegalArgumentException("An introduction is allowed only as the first message");
+            case WHAT_NOT_SET -> throw new IllegalArgumentException("Unknown message type; the sender may run a newer version");
         };
     }
 
-    /** @throws IllegalArgumentException if there is no address */
+    /**
+     * Decodes a member.
+     *
+     * @throws IllegalArgumentException if the address is empty
+     */
     static MemberImage member(String uri, String nodeId) {
         return new MemberImage(uri, nodeId.isEmpty() ? null : new NodeId(nodeId));
     }
 
     private static EntryFrame frame(Frame frame) {
         if (!(frame.payload() instanceof EntryPart(int type, int version, long entryBytes, ByteBuffer bytes))) {
-            throw new IllegalArgumentException("a frame carries a part of an entry");
+            throw new IllegalArgumentException("The frame's payload is not an EntryPart");
         }
         var out = EntryFrame.newBuilder()
                 .setLsn(frame.lsn().value())
@@ -140,9 +152,9 @@ final class MessageWire {
     }
 
     private static Frame frame(Fence fence, long stream, EntryFrame frame) {
-        if (frame.getData().size() > FRAME_BYTES_MAX) throw new IllegalArgumentException("a frame has at most 1 MiB, not " + frame.getData().size());
-        if (frame.getEntryType() < 1) throw new IllegalArgumentException("an entry has a type");
-        if (frame.getEntryBytes() < 0) throw new IllegalArgumentException("an entry has a size");
+        if (frame.getData().size() > FRAME_BYTES_MAX) throw new IllegalArgumentException("A frame must be at most 1 MiB, but its size is " + frame.getData().size());
+        if (frame.getEntryType() < 1) throw new IllegalArgumentException("The frame has no valid entry type");
+        if (frame.getEntryBytes() < 0) throw new IllegalArgumentException("The frame has a negative entry size");
         var part = new EntryPart(frame.getEntryType(), frame.getEntryVersion(), frame.getEntryBytes(), frame.getData().asReadOnlyByteBuffer());
         return new Frame(
                 fence, stream, new Lsn(frame.getLsn()), new Epoch(frame.getEntryEpoch()), count(frame.getIndex()), frame.getLast(),
@@ -151,7 +163,7 @@ final class MessageWire {
 
     private static @Nullable WriteId writeId(ByteString bytes) {
         if (bytes.isEmpty()) return null;
-        if (bytes.size() != WRITE_ID_BYTES) throw new IllegalArgumentException("a write id has 16 bytes, not " + bytes.size());
+        if (bytes.size() != WRITE_ID_BYTES) throw new IllegalArgumentException("A write id must have 16 bytes, but has " + bytes.size());
         ByteBuffer in = bytes.asReadOnlyByteBuffer();
         return new WriteId(in.getLong(), in.getLong());
     }
@@ -161,12 +173,12 @@ final class MessageWire {
     }
 
     private static int count(int number) {
-        if (number < 0) throw new IllegalArgumentException("not a count: " + number);
+        if (number < 0) throw new IllegalArgumentException("A frame count or index must not be negative: " + number);
         return number;
     }
 
     private static ByteString sum(Checksum sum) {
         if (sum instanceof SumBytes(ByteString bytes)) return bytes;
-        throw new IllegalArgumentException("a checksum that has no bytes");
+        throw new IllegalArgumentException("The checksum is not an EncodedChecksum");
     }
 }

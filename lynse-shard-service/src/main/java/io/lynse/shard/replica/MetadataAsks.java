@@ -12,12 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the primary asks of the metadata: one thing at a time, and of what comes meanwhile the last, because the protocol repeats what
- * it still wants. For the driver's thread.
+ * Sends the primary's requests to the metadata, one at a time. Of the requests made in the meantime, only the latest is kept, because the protocol repeats any request that it still needs.
+ * <p>Confined to the driver thread.
  */
 final class MetadataAsks {
 
-    /** @param command null: only read */
+    /**
+     * A request to the metadata.
+     *
+     * @param command the command, or null to only read the group
+     */
     private record Ask(ShardGroupId group, @Nullable Command command) {}
 
     private static final Logger log = LoggerFactory.getLogger(MetadataAsks.class);
@@ -30,14 +34,18 @@ final class MetadataAsks {
     private boolean asking;
     private String lastFailure = "";
 
-    /** @param later runs work on the driver's thread */
+    /**
+     * Creates the sender.
+     *
+     * @param later runs a task on the driver thread
+     */
     MetadataAsks(GroupMetadata metadata, Consumer<Runnable> later, Consumer<Event> events) {
         this.metadata = metadata;
         this.later = later;
         this.events = events;
     }
 
-    /** Owners change without the group: any view tells who they are, also one that brings nothing else. */
+    /** Takes the metadata owners from a view. Owners change independently of the group, so even an otherwise unchanged view can update them. */
     void seen(GroupView view) {
         if (!view.owners().isEmpty()) owners = view.owners();
     }
@@ -63,7 +71,7 @@ final class MetadataAsks {
     }
 
     private void tell(String reason) {
-        if (!reason.isEmpty() && !reason.equals(lastFailure)) log.atWarn().addKeyValue("owners", owners).addKeyValue("reason", reason).log("the metadata does not answer");
+        if (!reason.isEmpty() && !reason.equals(lastFailure)) log.atWarn().addKeyValue("owners", owners).addKeyValue("reason", reason).log("metadata request failed");
         lastFailure = reason;
     }
 }

@@ -13,15 +13,19 @@ import io.lynse.storage.apply.CommitRule;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A node that has not adopted a view of any group yet: its own authority, and asked to join. */
+/** A standalone node that has not adopted a view of any shard group yet, and can be asked to join one. */
 record Newcomer(NodeCopy storage, NodeMembership membership) {
 
-    /** It may have ended on its way into a group. */
+    /** Restores the standalone commit rule, in case the process stopped while the node was joining a group. */
     void stayAlone() {
         if (storage.quarantineReason() == null && storage.log().rule() instanceof CommitRule.WhenTold) storage.log().commitBy(new CommitRule.WhenDurable());
     }
 
-    /** A node that has a log of its own is no member: the others would not have what is in it. @return why it does not join; empty: it is about to */
+    /**
+     * Prepares the node to join a group. A node that already has log entries is rejected, because the other members would lack them.
+     *
+     * @return why the node cannot join, or empty if it is about to join
+     */
     Optional<String> prepareToJoin(GroupView view, String uri) {
         membership.beginJoining();
         boolean holdsData = storage.quarantineReason() != null || !storage.lastLsn().equals(Lsn.NONE);

@@ -5,7 +5,10 @@ import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.EntryAppender;
 import org.jspecify.annotations.Nullable;
 
-/** The entry that a follower is just taking, frame by frame. While it is open nobody else can append. For one thread. */
+/**
+ * The entry that a follower is receiving frame by frame. While it is open, nothing else can be appended to the log.
+ * <p>This class is not thread-safe.
+ */
 final class OpenEntry {
 
     private final ReplicatedLog log;
@@ -16,24 +19,25 @@ final class OpenEntry {
     }
 
     /**
-     * Takes the next frame. Waits for room in memory.
-     * @throws IllegalStateException if it does not continue what is here, or ends the entry early
+     * Appends the next frame. Blocks until the log has buffer space.
+     *
+     * @throws IllegalStateException if the frame does not continue the open entry, or contradicts the entry's size
      */
     void take(Frame frame) {
-        if (!(frame.payload() instanceof EntryPart part)) throw new IllegalStateException("not a part of an entry: " + frame.payload());
+        if (!(frame.payload() instanceof EntryPart part)) throw new IllegalStateException("The frame's payload is not an EntryPart: " + frame.payload());
         if (frame.index() == 0) {
             drop();
             open = log.begin(frame.lsn(), frame.entryEpoch(), part.type(), part.version(), part.entryBytes());
         }
         EntryAppender entry = open;
-        if (entry == null) throw new IllegalStateException("frame " + frame.index() + " of entry " + frame.lsn() + " continues nothing");
+        if (entry == null) throw new IllegalStateException("Received frame " + frame.index() + " of entry " + frame.lsn() + ", but no entry is open");
         entry.add(part.bytes());
         boolean complete = entry.bytes() == part.entryBytes();
-        if (complete != frame.last()) throw new IllegalStateException("entry " + frame.lsn() + " is not as long as it says: " + part.entryBytes() + " bytes");
+        if (complete != frame.last()) throw new IllegalStateException("The frames of entry " + frame.lsn() + " do not match its declared size of " + part.entryBytes() + " bytes");
         if (complete) open = null;
     }
 
-    /** Gives up what is not complete: it never was. Waits for the disk. */
+    /** Discards the incomplete entry, if there is one. Blocks on disk I/O. */
     void drop() {
         EntryAppender half = open;
         open = null;

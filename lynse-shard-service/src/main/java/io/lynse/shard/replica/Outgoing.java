@@ -19,37 +19,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What goes to one other member: messages, and the log. A thread of its own connects when there is something to say, reads the log and
- * sends what the connection takes, so that a slow member or disk holds up nobody else. What finds no room is lost; the protocol sends
- * what matters again.
+ * Sends messages and log entries to one other member. A dedicated thread connects on demand, reads the log, and sends as fast as the connection allows. A slow member or disk therefore delays no other member.
+ * <p>Messages are dropped when the queue is full. The protocol resends the ones that it needs.
  */
 final class Outgoing implements AutoCloseable {
 
-    /** What an outgoing needs of the node. */
+    /** The sender's access to the local node. */
     interface Node {
         LogReader read(Lsn from);
 
-        /** How far the log is committed, as far as is known. */
+        /** Returns the highest LSN known to be committed. */
         Lsn committed();
 
         void refused(MemberImage by);
 
-        /** What was to be read is no longer in the log. */
+        /** Called when the entry to be sent has been trimmed from the log. */
         void trimmed();
 
-        /** The log cannot be read at that entry. */
+        /** Called when the log cannot be read at the given LSN. */
         void damaged(Lsn at, String reason);
     }
 
-    /** @param number the same part may be asked for again, and then goes out again */
+    /**
+     * A request to send the log from an LSN.
+     *
+     * @param number distinguishes repeated requests for the same range, each of which is sent again
+     */
     private record Cargo(long number, Fence fence, long stream, Lsn from) {}
 
     private static final Logger log = LoggerFactory.getLogger(Outgoing.class);
     private static final int WAITING_MAX = 1024;
-    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos(); // between two attempts to connect
-    private static final int KNOCKS = 10; // a process that is killed may still be connected to for a moment, and that breaks, too
-    private static final long PROVEN_NANOS = Duration.ofSeconds(1).toNanos(); // who refuses a key ends the connection sooner
-    private static final long LATELY_NANOS = Duration.ofSeconds(3).toNanos(); // whoever has something to say tries more often
+    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos(); // between connection attempts
+    private static final int KNOCKS = 10; // a process that is being killed can still accept connections briefly
+    private static final long PROVEN_NANOS = Duration.ofSeconds(1).toNanos(); // a peer that rejects the API key closes the connection sooner than this
+    private static final long LATELY_NANOS = Duration.ofSeconds(3).toNanos(); // a sender with pending messages reconnects more often than this
 
     private final MemberImage to;
     private final Peers peers;
@@ -63,22 +66,26 @@ final class Outgoing implements AutoCloseable {
     private final ArrayDeque<ReplicationMessage> waiting = new ArrayDeque<>();
     private @Nullable Cargo cargo;
     private long cargoes;
-    private long growth; // of the log, counted
-    private long readAt = -1; // the growth after which the log had no more
+    private long growth; // incremented whenever the log grows
+    private long readAt = -1; // the value of that counter when the reader last reached the end of the log
     private Peers.@Nullable Line line;
     private long attempt;
     private long endedAttempt;
     private long openedAt;
     private long endedAt;
-    private boolean reached; // the other member, by this line
-    private int knocks; // attempts left after a line that worked broke: where nobody listens any more, another member may have to lead
+    private boolean reached; // the current connection has reached the member
+    private int knocks; // reconnects left after a stable connection broke; a refused one shows that the member is down
     private String lastFailure = "";
     private boolean closed;
 
-    private @Nullable LogReader reader; // of the thread alone, as is what it reads for
+    private @Nullable LogReader reader; // the reader and its shipment are confined to the sender thread
     private @Nullable Cargo reading;
 
-    /** @param nanos a clock like {@link System#nanoTime} */
+    /**
+     * Creates the sender and starts its thread.
+     *
+     * @param nanos a monotonic clock such as {@link System#nanoTime}
+     */
     Outgoing(MemberImage to, Peers peers, Peers.Introduction introduction, Node node, LongSupplier nanos) {
         this.to = to;
         this.peers = peers;
@@ -100,7 +107,7 @@ final class Outgoing implements AutoCloseable {
         }
     }
 
-    /** Sends the log from there on, and goes on as it grows. Replaces what was shipped before. */
+    /** Sends the log from the given LSN, including entries appended later. Replaces the previous shipment. */
     void ship(Fence fence, long stream, Lsn from) {
         lock.lock();
         try {
@@ -122,7 +129,7 @@ final class Outgoing implements AutoCloseable {
         }
     }
 
-    /** There is more in the log. */
+    /** Notifies the sender that the log has grown. */
     void grown() {
         lock.lock();
         try {
@@ -133,7 +140,7 @@ final class Outgoing implements AutoCloseable {
         }
     }
 
-    /** Why nothing got through lately; empty: it did, or there was nothing to say. */
+    /** Returns why the member was recently unreachable. Returns an empty string if the connection works or there was nothing to send. */
     String trouble() {
         lock.lock();
         try {
@@ -197,7 +204,7 @@ final class Outgoing implements AutoCloseable {
         return true;
     }
 
-    /** With the lock. The log alone is no reason to open a line, as its stream begins with messages. */
+    /** Connects if necessary, and returns whether anything can be sent. A shipment alone opens no connection, because its stream starts with messages. The caller holds the lock. */
     private boolean hasWork() {
         if (line == null && wantsLine() && nanos.getAsLong() - openedAt >= PAUSE_NANOS) open();
         return line != null && line.isReady() && (!waiting.isEmpty() || cargo != null && readAt < growth);
@@ -207,7 +214,7 @@ final class Outgoing implements AutoCloseable {
         return knocks > 0 || !waiting.isEmpty();
     }
 
-    /** With the lock. An open file keeps its room on the disk when the log lets go of it. */
+    /** Returns whether the log reader is open without a shipment. An open file keeps its disk space even after the log deletes it. The caller holds the lock. */
     private boolean readsForNobody() {
         return cargo == null && reader != null;
     }
@@ -217,7 +224,7 @@ final class Outgoing implements AutoCloseable {
             if (line == null && wantsLine()) work.awaitNanos(Math.max(1, PAUSE_NANOS - (nanos.getAsLong() - openedAt)));
             else work.await();
         } catch (InterruptedException stray) {
-            // Nobody has a reason to interrupt this thread.
+            // Interrupts are not used to stop this thread.
         }
     }
 
@@ -260,14 +267,14 @@ final class Outgoing implements AutoCloseable {
             if (refused) knocks = 0;
             else if (reached && endedAt - openedAt >= PROVEN_NANOS) knocks = KNOCKS;
             line = null;
-            waiting.clear(); // what waited for this connection is late by the time of the next
+            waiting.clear(); // queued messages would be outdated by the time of the next connection
             news = !reason.equals(lastFailure);
             lastFailure = reason;
             work.signal();
         } finally {
             lock.unlock();
         }
-        if (news) log.atInfo().addKeyValue("member", to).addKeyValue("reason", reason).log("connection to a member ended");
+        if (news) log.atInfo().addKeyValue("member", to).addKeyValue("reason", reason).log("connection to member closed");
         if (refused) node.refused(to);
     }
 
@@ -280,7 +287,7 @@ final class Outgoing implements AutoCloseable {
             }
             LogFrame frame = reader.nextFrame();
             Lsn committed = node.committed();
-            // Else it may be of the log of another primary by now, which replaced this node's own.
+            // If the shipment was cancelled, the frame may belong to a new primary's log, which has replaced this node's entries.
             if (!isWanted(shipped)) return;
             if (frame != null) open.tell(MessageWire.message(message(shipped, frame, committed)));
             else atEnd(shipped, grown);
@@ -292,7 +299,7 @@ final class Outgoing implements AutoCloseable {
             over(shipped);
             node.damaged(at, String.valueOf(unreadable.getMessage()));
         } catch (IllegalStateException truncated) {
-            over(shipped); // this node leads no more
+            over(shipped); // this node is no longer the primary
         }
     }
 
@@ -306,7 +313,7 @@ final class Outgoing implements AutoCloseable {
     }
 
     private static ReplicationMessage.Frame message(Cargo shipped, LogFrame frame, Lsn committed) {
-        // Without its write id: a repeat of it is decided when it is applied, also where nobody knew that it was one.
+        // The write id is omitted, because the engine detects duplicates when it applies the entry.
         return new ReplicationMessage.Frame(
                 shipped.fence(), shipped.stream(), frame.lsn(), frame.epoch(), frame.index(), frame.last(), null,
                 new EntryPart(frame.type(), frame.version(), frame.entryBytes(), frame.payload()), committed);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What goes to the other members. For the driver's thread. */
+/** The senders to the other members, one for each. Confined to the driver thread. */
 final class Outgoings implements AutoCloseable {
 
     private final Function<MemberImage, Outgoing> begin;
@@ -33,12 +33,12 @@ final class Outgoings implements AutoCloseable {
         if (out != null) out.stopShipping();
     }
 
-    /** There is more in the log. */
+    /** Notifies all senders that the log has grown. */
     void grown() {
         byMember.values().forEach(Outgoing::grown);
     }
 
-    /** Why nothing gets through, by the address of the member. */
+    /** Returns the unreachable members, as a map from address to reason. */
     Map<String, String> troubles() {
         var troubles = new TreeMap<String, String>();
         byMember.forEach((member, out) -> {
@@ -48,7 +48,7 @@ final class Outgoings implements AutoCloseable {
         return troubles;
     }
 
-    /** Ends what goes to anybody else. */
+    /** Closes the senders to all members that are not in the list. */
     void keepOnly(List<MemberImage> members) {
         byMember.entrySet().removeIf(each -> {
             if (members.contains(each.getKey())) return false;

@@ -2,7 +2,7 @@ package io.lynse.shard.replica;
 
 import io.lynse.storage.apply.ReplicatedLog;
 
-/** What goes with one log: another one takes its place when files are installed, and nothing of this counts then. For the driver's thread, but for the log. */
+/** A log and the replication state that belongs to it. Installing a snapshot replaces the whole session. Except for the log, it is confined to the driver thread. */
 record OwnCopy(ReplicatedLog log, OpenEntry open, Followers followers) {
 
     static OwnCopy of(ReplicatedLog log) {

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's write on its way through the protocol. Who waits gets what applying the entry did, as soon as it is applied; what the
- * protocol says of it counts until then. For the driver's thread, but for the result.
+ * A client's write that is passing through the protocol. Its result completes as soon as the entry is applied, unless the protocol reports a failure first.
+ * <p>Except for the result, it is confined to the driver thread.
  */
 final class OwnWrite implements Payload {
 
@@ -28,10 +28,10 @@ final class OwnWrite implements Payload {
     private boolean appended;
 
     /**
-     * Waits a while for room.
+     * Reserves capacity for the entry in the log, waiting briefly if necessary.
      *
-     * @param log    to be appended to
-     * @param memory where the entry lies; kept until the log has no more use for it
+     * @param log the log to append to
+     * @param memory the memory that holds the entry; it is retained until the log no longer needs it
      * @throws LynseException as {@link ReplicatedLog#admit}
      */
     OwnWrite(ReplicatedLog log, ParsedEntry entry, RequestMemory memory) {
@@ -45,7 +45,7 @@ final class OwnWrite implements Payload {
         return result;
     }
 
-    /** Whether that is the log which made room for it: not, if files have taken its place since. */
+    /** Returns whether the given log admitted this write. That is false if a snapshot has replaced the log since. */
     boolean isFor(ReplicatedLog now) {
         return log == now;
     }
@@ -66,21 +66,21 @@ final class OwnWrite implements Payload {
             }
             case Answer.Unknown(String reason) -> fail(new LynseError.OutcomeUnknown(reason));
             case Answer.Refused(LynseError error) -> fail(error);
-            case Answer.Readable _ -> throw new IllegalStateException("a write is not answered by that it may be read");
+            case Answer.Readable _ -> throw new IllegalStateException("Unexpected read result for a write request");
         }
         giveBack();
     }
 
-    /** Nobody will tell. */
+    /** Fails the write with an unknown outcome, because the protocol will never reply. */
     void forgotten(String reason) {
         fail(new LynseError.OutcomeUnknown(reason));
         giveBack();
     }
 
-    /** The request came before, and the entry of that time is applied. */
+    /** Completes a retry with the cached result of the original entry. */
     private void repeat() {
         CompletableFuture<Applied> first = log.repeated(admitted.entry());
-        if (first == null) fail(new LynseError.OutcomeUnknown("the write was done, but its result is no longer known"));
+        if (first == null) fail(new LynseError.OutcomeUnknown("The write was applied, but its result is no longer cached"));
         else first.whenComplete(this::complete);
     }
 

@@ -4,19 +4,19 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.ShardGroupId;
 import io.lynse.wire.v1.MemberMessage;
 
-/** How this member tells the others something. What they tell comes to {@link MemberDriver#received}. */
+/** The transport for sending messages to other members. Incoming messages arrive at {@link MemberDriver#received}. */
 public interface Peers {
 
-    /** Whoever tells. */
+    /** Identifies the sender of a connection. */
     record Introduction(String clusterId, ShardGroupId group, MemberImage self) {}
 
-    /** Begins to connect, anew if nobody was there a moment ago, and does not wait. */
+    /** Starts to connect without blocking. Makes a new attempt even if the last one has just failed. */
     Line open(Introduction introduction, MemberImage to, Events events);
 
-    /** One connection. Messages arrive in order until it ends; then some may be lost. For use by one thread, but for {@link #isReady}. */
+    /** A connection that delivers messages in order. Messages can be lost when it ends. Except for {@link #isReady}, it is not thread-safe. */
     interface Line {
 
-        /** Whether another message would go out now; {@link Events#ready} follows when it turns true. */
+        /** Returns whether another message can be sent now. {@link Events#ready} is called when this becomes true. */
         boolean isReady();
 
         void tell(MemberMessage message);
@@ -24,15 +24,16 @@ public interface Peers {
         void close();
     }
 
-    /** Told by any thread. It must be quick. */
+    /** Receives connection events, on any thread. Implementations must return quickly. */
     interface Events {
 
         void ready();
 
         /**
-         * Once, also of a line that never was connected.
-         * @param refused whether the other machine said that nobody listens there
-         * @param reason  for people
+         * Called once when the connection ends, even if it was never established.
+         *
+         * @param refused whether the remote host refused the connection
+         * @param reason a human-readable reason
          */
         void ended(boolean refused, String reason);
     }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's copy by files. To begin and to end one may mean to read all that lies aside, or to wait for the giver: a thread of its own does
- * that, one after the other. Only the installation is waited for. For the driver's thread, but for the progress.
+ * Rebuilds a member's data from a snapshot. Starting or cancelling a transfer can read all staged files or wait for the snapshot source, so these steps run in order on a dedicated thread. Only the installation blocks the caller.
+ * <p>Except for the progress, it is confined to the driver thread.
  */
 public final class Refill implements AutoCloseable {
 
@@ -29,9 +29,13 @@ public final class Refill implements AutoCloseable {
     private final HybridClock clock;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("lynse-refill").factory());
     private @Nullable FilesWanted fetching;
-    private boolean leftovers = true; // perhaps, of the process before
+    private boolean leftovers = true; // a previous process may have left staged files
 
-    /** @param clock is ahead of what the new copy holds, too */
+    /**
+     * Creates the rebuilder.
+     *
+     * @param clock advanced past the timestamps of each installed snapshot
+     */
     public Refill(NodeCopy storage, CatchUp catchUp, Givers givers, HybridClock clock) {
         this.storage = storage;
         this.catchUp = catchUp;
@@ -40,10 +44,10 @@ public final class Refill implements AutoCloseable {
     }
 
     /**
-     * Until it is there, or not wanted: whatever hinders it is tried again.
+     * Fetches a snapshot. Failures are retried until the transfer completes or is cancelled.
      *
-     * @param whenFetched told by another thread. It hands that over, as the next one does
-     * @param cannot      told if it did not even begin: then it never will
+     * @param whenFetched called on another thread when the snapshot is staged; both callbacks must hand their work to the driver thread
+     * @param cannot called if the transfer cannot be started; it is not retried
      */
     void fetch(String uri, Fence fence, long stream, Consumer<CopyContents> whenFetched, Consumer<RuntimeException> cannot) {
         fetching = new FilesWanted(fence.epoch(), stream);
@@ -57,21 +61,21 @@ public final class Refill implements AutoCloseable {
         });
     }
 
-    /** Ends what is fetched for anything else. What came of it stays aside for the next. */
+    /** Cancels the transfer unless it is the wanted one. The staged files are kept for the next transfer. */
     void keepOnly(@Nullable FilesWanted wanted) {
         if (fetching == null || fetching.equals(wanted)) return;
         fetching = null;
         later(catchUp::cancel);
     }
 
-    /** Replaces this node's copy; its log is another one then. Waits for that. */
+    /** Replaces the local data, including the log, with the staged snapshot. Blocks until that is done. */
     void install(long stream) {
         fetching = null;
         catchUp.install(stream);
         clock.observe(storage.largestStamp());
     }
 
-    /** This member has what all have: of files nothing is needed any more, here or at the giver. */
+    /** Discards staged files and releases the snapshot lease, once this member is in sync. */
     void level() {
         if (!leftovers || fetching != null) return;
         leftovers = false;
@@ -87,12 +91,12 @@ public final class Refill implements AutoCloseable {
             try {
                 work.run();
             } catch (RuntimeException failed) {
-                log.atWarn().setCause(failed).log("copy by files not ended");
+                log.atWarn().setCause(failed).log("snapshot transfer cleanup failed");
             }
         });
     }
 
-    /** Ends what is fetched. */
+    /** Cancels the running transfer. */
     @Override
     public void close() {
         thread.shutdownNow();

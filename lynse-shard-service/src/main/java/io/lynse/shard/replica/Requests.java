@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Requests that the protocol has not answered yet. For the driver's thread. */
+/** The requests to which the protocol has not replied yet. Confined to the driver thread. */
 final class Requests {
 
-    /** @param lost told instead of an answer when there will be none; why */
+    /**
+     * The callbacks of a request.
+     *
+     * @param lost called with the reason if there will be no reply
+     */
     private record Waiting(Consumer<Answer> answer, Consumer<String> lost) {}
 
     private final Map<Long, Waiting> waiting = new HashMap<>();
     private long last;
 
-    /** @return the number under which it is answered */
+    /** Registers a request and returns the id that its reply will carry. */
     long add(Consumer<Answer> answer, Consumer<String> lost) {
         waiting.put(++last, new Waiting(answer, lost));
         return last;

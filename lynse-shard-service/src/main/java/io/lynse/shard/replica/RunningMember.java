@@ -39,15 +39,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * The core of this node's replication, and its effects on log, disk, network and metadata, in their order. Everything happens on the
- * {@link MemberLoop}'s thread, except where others are told to look at {@link #serves}.
- */
+/** Runs the protocol core and executes its effects, in order, on the log, the disk, the network and the metadata. Methods run on the {@link MemberLoop} thread unless they say otherwise. */
 final class RunningMember implements MemberLoop.Member, Outgoing.Node {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final Duration HEARD = Duration.ofSeconds(1); // lately: some heartbeats
-    private static final int TICKS_PER_LOOK = 20; // one in so many ticks looks at the collections
+    private static final Duration HEARD = Duration.ofSeconds(1); // a few heartbeat intervals
+    private static final int TICKS_PER_LOOK = 20; // the collections are checked once in this many ticks
 
     private static final Logger log = LoggerFactory.getLogger(RunningMember.class);
 
@@ -62,7 +59,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
 
     private final LiveCopy copy;
     private int ticks;
-    private volatile @Nullable String failure; // null: it takes part
+    private volatile @Nullable String failure; // null while replication is running
     private volatile @Nullable Fence serves;
 
     RunningMember(MemberCore core, MemberLoop loop, NodeMembership membership, OwnState own, Peers peers, GroupMetadata metadata, LongSupplier nanos) {
@@ -76,31 +73,28 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         this.copy = new LiveCopy(loop, own.log());
     }
 
-    /** What a default read must name to be answered here at once; null: none. Safe for use by several threads. */
+    /** Returns the fence with which a default read is served immediately, or null if there is none. This method is thread-safe. */
     @Nullable Fence serves() {
         return serves;
     }
 
-    /** @return why the view is refused; empty: it is not */
+    /** Processes a view, and returns why it was rejected, or empty if it was not. */
     Optional<String> see(GroupView view, String uri) {
         Optional<String> refusal = Optional.ofNullable(core.refuses(view, uri));
-        if (refusal.isEmpty()) asks.seen(view); // another cluster's owners know another group by this one's name
-        // Without a place where its set can be changed, a primary must count in nobody: it could never leave out whom it counts.
+        if (refusal.isEmpty()) asks.seen(view); // a rejected view may name the owners of another cluster, which has its own group of this name
+        // Without metadata owners, the primary must not add replicas to the in-sync set, because it could never remove them.
         boolean alone = view.owners().isEmpty();
         GroupView shown = alone ? view.withReplicas(view.replicas().stream().filter(replica -> replica.state() == ReplicaState.ACTIVE).toList()) : view;
         on(new Event.ViewSeen(shown, uri));
         return refusal;
     }
 
-    /** Why it takes part no more, until the process is started again; null: it does. Safe for use by several threads. */
+    /** Returns the fatal error that stopped replication until a restart, or null if there is none. This method is thread-safe. */
     @Nullable String failure() {
         return failure;
     }
 
-    /**
-     * Who lacks a collection says so: another active member that has all leads then, and nothing need be given up before. A replica that hears no
-     * primary still counts as whole: it may have to take over, and what it lacks is one collection.
-     */
+    /** Returns the member's status. A member with a corrupt collection reports its data as damaged, so that an intact in-sync member is promoted before any data is discarded. A replica that has lost contact with its primary still reports its data as intact, because it may have to take over and lacks only that collection. */
     MemberReport report() {
         MemberReport said = core.report(nanos.getAsLong());
         boolean mayHaveToTakeOver = said.role() == Role.REPLICA && said.silence().compareTo(HEARD) >= 0;
@@ -108,41 +102,41 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         return damage == null ? said : said.lacking(damage, mayHaveToTakeOver ? CopyState.WHOLE : CopyState.DAMAGED);
     }
 
-    /** Why this node does not reach others of its group, by their addresses. */
+    /** Returns the members that this node cannot reach, as a map from address to reason. */
     Map<String, String> unreached() {
         return outgoings.troubles();
     }
 
-    /** @return whether this node leads the epoch that is meant, and so has heeded it */
+    /** Starts or cancels a switchover. Returns false, and does nothing, if this node is not the primary of the given epoch. */
     boolean handOver(Fence fence, boolean begin) {
         if (!core.situation().leads(fence.epoch())) return false;
         on(new Event.HandOver(begin));
         return true;
     }
 
-    /** @return whether this node is a replica of that group and has seen no later epoch */
+    /** Marks the local data for rebuild. Returns false, and does nothing, unless this node is a replica of the given group and epoch. */
     boolean giveUpCopy(Fence fence) {
         Situation now = core.situation();
         Standing.Place place = now.standing().place();
         boolean follows = place != null && place.view().group().equals(fence.group()) && now.standing().seen().equals(fence.epoch()) && now.leading().equals(Epoch.NONE);
-        if (follows) on(new Event.CopyDamaged(CopyState.DAMAGED, "an operator has it rebuilt"));
+        if (follows) on(new Event.CopyDamaged(CopyState.DAMAGED, "an operator requested a rebuild"));
         return follows;
     }
 
-    /** Whether this node leads others that are waited for: any of them could lead. */
+    /** Returns whether this node is a primary with in-sync replicas, any of which could be promoted. */
     boolean leadsOthers() {
         MemberCore.ActiveMembers leading = core.leading();
         return leading != null && leading.counted().size() > 1;
     }
 
-    /** Whether this node leads, and no replica could follow it now. */
+    /** Returns whether this node is a primary whose replicas are all out of sync. */
     boolean leadsAlone() {
         return core.leadsAlone();
     }
 
     void write(Fence fence, OwnWrite write, @Nullable WriteId id, int frames, long deadlineNanos) {
         if (!copy.isOf(write)) {
-            write.answered(new Answer.Refused(new LynseError.Unavailable("this node's copy was just replaced by that of another member", RETRY_AFTER)));
+            write.answered(new Answer.Refused(new LynseError.Unavailable("this node's data was just replaced by a snapshot from another member", RETRY_AFTER)));
             return;
         }
         long request = requests.add(write::answered, write::forgotten);
@@ -154,7 +148,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
     }
 
     void received(MemberImage from, ReplicationMessage message) {
-        // On a full disk the log would wait for room, and with it this thread: what it cannot take is lost on its way, and comes again.
+        // On a full disk, appending would block this thread. The frame is dropped instead, and the primary resends it.
         OwnCopy now = copy.now();
         if (message instanceof Frame && (now == null || now.log().isStalled())) return;
         on(new Event.Received(from, message));
@@ -173,7 +167,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         own.refill().keepOnly(failure != null ? null : core.takesFiles());
     }
 
-    /** What nobody tells. */
+    /** Polls for the conditions that produce no event. */
     private void look() {
         String reason = own.trouble();
         if (reason != null && failure == null) failed(new IllegalStateException(reason));
@@ -182,10 +176,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         if (first != null) on(new Event.Trimmed(first));
     }
 
-    /**
-     * A copy that lacks a collection is given up where another member leads and is heard. A primary never does that, restarted or not: nobody else
-     * may be left. Who drops the collection, or brings its files back, finds a whole copy again.
-     */
+    /** Marks the local data for rebuild if a collection is corrupt and this node is in contact with a primary. A primary never does so, even after a restart, because no other member may be left. Its data becomes intact again if an operator drops the collection or restores its files. */
     private void lookAtCollections() {
         String damage = own.damage();
         if (damage != null && core.hears(HEARD, nanos.getAsLong())) on(new Event.CopyDamaged(CopyState.DAMAGED, damage));
@@ -214,7 +205,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
             case Effect.Apply(Lsn upTo) -> copy.commit(upTo);
             case Effect.Send(var to, var message) -> outgoings.send(to, message);
             case Effect.Ship(var to, var fence, long stream, Lsn from) -> {
-                copy.dropHalfEntry(); // a half entry of another primary is none of this one's
+                copy.dropHalfEntry(); // a partial entry from an earlier primary is not part of this primary's log
                 copy.require().followers().register(to);
                 outgoings.ship(to, fence, stream, from);
             }
@@ -245,7 +236,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         copy.end();
         own.refill().install(stream);
         ReplicatedLog now = own.log();
-        if (now == null) throw new IllegalStateException("no engine opens from the files that were installed: " + own.lost());
+        if (now == null) throw new IllegalStateException("Cannot open the engine from the installed snapshot: " + own.lost());
         copy.become(now);
     }
 
@@ -274,7 +265,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
 
     private Standing.Place place() {
         Standing.Place place = core.situation().standing().place();
-        if (place == null) throw new IllegalStateException("no member of any group");
+        if (place == null) throw new IllegalStateException("This node is not a member of any shard group");
         return place;
     }
 
@@ -283,7 +274,7 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         return new Peers.Introduction(place.view().clusterId(), place.view().group(), new MemberImage(place.uri(), core.situation().self()));
     }
 
-    /** When the loop has ended. */
+    /** Releases resources. Must be called after the loop has stopped. */
     void close() {
         outgoings.close();
         requests.giveUp("the node is stopping");
@@ -291,11 +282,11 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
         try {
             copy.dropHalfEntry();
         } catch (LogFailedException full) {
-            // The next start finds it half written, and drops it.
+            // The next startup finds the partial entry and drops it.
         }
     }
 
-    // ---- for those who send
+    // ---- Callbacks from the sender threads
 
     @Override
     public LogReader read(Lsn from) {
@@ -325,8 +316,8 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
                 failed(new IllegalStateException(reason));
                 return;
             }
-            // This node's files have all that stood there: only whoever is behind needed it, and can take them.
-            log.atWarn().addKeyValue("lsn", at).addKeyValue("reason", reason).log("damaged log passed over, followers that lack it take files");
+            // The entries are already in this node's data files. Only lagging followers need them, and those can fetch a snapshot.
+            log.atWarn().addKeyValue("lsn", at).addKeyValue("reason", reason).log("skipped corrupt log entries; followers that need them will be rebuilt from a snapshot");
             look();
         });
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A checksum as it travels: {@link RowSums}. */
+/** A checksum in its wire format, a serialized {@link RowSums}. */
 record SumBytes(ByteString bytes) implements Checksum {
 
     private static final int NAMED_MAX = 10;
@@ -39,15 +39,15 @@ record SumBytes(ByteString bytes) implements Checksum {
         for (long id : all) {
             RowSum mine = here.get(id);
             RowSum theirs = there.get(id);
-            if (mine == null || theirs == null) differing.add("collection " + id + " is there on one side only");
-            else if (!mine.equals(theirs)) differing.add("collection " + id + " has " + mine.rows() + " rows here, and " + others(mine, theirs) + " there");
+            if (mine == null || theirs == null) differing.add("collection " + id + " exists on only one member");
+            else if (!mine.equals(theirs)) differing.add("collection " + id + " has " + mine.rows() + " rows on the primary and " + others(mine, theirs) + " on the replica");
         }
         int more = differing.size() - NAMED_MAX;
         return String.join(", ", differing.subList(0, Math.min(NAMED_MAX, differing.size()))) + (more > 0 ? ", and " + more + " more" : "");
     }
 
     private static String others(RowSum mine, RowSum theirs) {
-        return mine.rows() == theirs.rows() ? "as many others" : Long.toString(theirs.rows());
+        return mine.rows() == theirs.rows() ? "the same number of different rows" : Long.toString(theirs.rows());
     }
 
     private Map<Long, RowSum> collections() throws InvalidProtocolBufferException {

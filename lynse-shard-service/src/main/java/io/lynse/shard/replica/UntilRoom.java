@@ -5,10 +5,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Waits for room on a full disk, so that a moment without it does not end a member for good. A member that waits says nothing, as behind a
- * disk that is stuck: others go on without it. What it decided stays right, because nothing of it was said yet.
- */
+/** Retries a write while the disk is full, so that a temporary ENOSPC does not stop the replica. While it waits, the member is unresponsive, as with a hung disk, and the group continues without it. The pending decision stays valid, because no other node has learned of it yet. */
 final class UntilRoom {
 
     private static final Logger log = LoggerFactory.getLogger(UntilRoom.class);
@@ -16,19 +13,21 @@ final class UntilRoom {
     private UntilRoom() {}
 
     /**
-     * @param work  may be done again after it failed halfway
-     * @param pause a while between two attempts; false: nobody can wait any longer
-     * @throws RuntimeException of the work, when it fails otherwise or may not wait
+     * Runs a task, and retries it while it fails because the disk is full.
+     *
+     * @param work the task, which must be safe to repeat after a partial failure
+     * @param pause waits between attempts, and returns false to stop retrying
+     * @throws RuntimeException the task's exception, if it has another cause or retrying has stopped
      */
     static void run(Runnable work, BooleanSupplier pause) {
         for (boolean waits = false;; waits = true) {
             try {
                 work.run();
-                if (waits) log.atInfo().log("the disk has room for the membership again");
+                if (waits) log.atInfo().log("disk space is available again; membership state saved");
                 return;
             } catch (RuntimeException failed) {
                 if (!DiskFull.is(failed)) throw failed;
-                if (!waits) log.atError().setCause(failed).log("the disk is full: the member waits for room");
+                if (!waits) log.atError().setCause(failed).log("disk is full; replication is paused until space is freed");
                 if (!pause.getAsBoolean()) throw failed;
             }
         }

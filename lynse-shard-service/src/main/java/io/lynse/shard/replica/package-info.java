@@ -1,4 +1,4 @@
-/** Runs the replication protocol of this node for real: its core on one thread, its effects on the log, the network and the metadata. README.md tells how. */
+/** Runs the replication protocol on a real node. One thread drives the core and executes its effects on the log, the network and the metadata. See README.md in this package. */
 @NullMarked
 package io.lynse.shard.replica;
 

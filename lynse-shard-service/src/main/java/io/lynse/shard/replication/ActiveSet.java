@@ -8,17 +8,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a primary waits for before it commits, itself included. It always contains whom the metadata calls active, because a
- * member is counted in before it is proposed, and left out only after the metadata is known to have left it out; while an
- * outcome is unknown the larger set stays (rule 2).
+ * The members that a primary waits for before it commits, including itself. The set always contains every member that the metadata lists as active. A member is added before the change is proposed, and removed only after the metadata is known to have removed it. While an outcome is unknown, the larger set applies (rule 2 of docs/internals/replication-model.md).
  *
- * @param counted each must have an entry on disk before it is committed
- * @param version of the group, as last read from the metadata
- * @param asked   the last change proposed on that version; null: none
+ * @param counted the members that must fsync an entry before it is committed
+ * @param version the group version that was last read from the metadata
+ * @param asked the last change proposed against that version, or null
  */
 record ActiveSet(Set<MemberImage> counted, long version, @Nullable Change asked) {
 
-    /** @param active whether the member is to become active, else stale */
+    /**
+     * A change of one member's state.
+     *
+     * @param active true to make the member active, false to make it stale
+     */
     record Change(MemberImage member, boolean active) {}
 
     ActiveSet {
@@ -29,10 +31,7 @@ record ActiveSet(Set<MemberImage> counted, long version, @Nullable Change asked)
         return counted.contains(member);
     }
 
-    /**
-     * Proposes a change. Another one may be on its way on the same version: at most one of them is accepted, and until a higher
-     * version is read the set is large enough for either.
-     */
+    /** Returns the set with a proposed change. Another change may be in flight against the same version. At most one of them is accepted, and the set stays large enough for either until a higher version is read. */
     ActiveSet asking(Change change) {
         if (!change.active()) return new ActiveSet(counted, version, change);
         var more = new LinkedHashSet<>(counted);
@@ -40,7 +39,7 @@ record ActiveSet(Set<MemberImage> counted, long version, @Nullable Change asked)
         return new ActiveSet(more, version, change);
     }
 
-    /** The metadata was read. A higher version settles all that was proposed before; any other tells nothing. */
+    /** Returns the set after a metadata read. A higher version resolves all earlier proposals, and any other version changes nothing. */
     ActiveSet learning(ShardGroupImage group) {
         if (group.version() <= version) return this;
         return new ActiveSet(new LinkedHashSet<>(group.activeMembers()), group.version(), null);

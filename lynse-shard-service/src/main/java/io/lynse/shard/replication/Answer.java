@@ -3,18 +3,18 @@ package io.lynse.shard.replication;
 import io.lynse.error.LynseError;
 import io.lynse.model.Lsn;
 
-/** How a client's request ends (DESIGN 4.1, definite and unknown answers). */
+/** The result of a client request, which is either definite or explicitly unknown. */
 public sealed interface Answer {
 
     /** The entry is committed and applied. */
     record Written(Lsn lsn, Outcome outcome) implements Answer {}
 
-    /** Appended, and not known to be committed: it may be found later. */
+    /** The entry was appended but is not known to be committed. It may still take effect. */
     record Unknown(String reason) implements Answer {}
 
-    /** Never appended, and never found later. Also of a read that is not served here. */
+    /** The entry was not appended and will never take effect. Also the result of a read that is not served here. */
     record Refused(LynseError error) implements Answer {}
 
-    /** Everything up to {@code applied} may be read now. */
+    /** All entries up to {@code applied} may be read now. */
     record Readable(Lsn applied) implements Answer {}
 }

@@ -1,9 +1,13 @@
 package io.lynse.shard.replication;
 
-/** What a member's applied rows sum up to, whatever their order in its files. The protocol compares by {@code equals} and never looks inside. */
+/** An order-independent checksum of a member's applied rows. The protocol treats it as opaque and compares it with {@code equals}. */
 public interface Checksum {
 
-    /** Where the rows differ, for people. @param other unequal, of the same LSN; empty: this cannot tell */
+    /**
+     * Describes for operators where the rows differ, or returns an empty string if that cannot be determined.
+     *
+     * @param other a different checksum at the same LSN
+     */
     default String differenceFrom(Checksum other) {
         return "";
     }

@@ -14,20 +14,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary holds the checksums of all members at the same LSN against each other (DESIGN 6, divergence). Where two differ, each
- * first reads its own copy again: a copy whose files or rows are not what was written knows it, and is given up. If each is what
- * was written there, the entries were applied differently, and only a majority can tell which copy is wrong:
+ * Compares the checksums of all members at the same LSN, on the primary.
+ * <p>If two checksums differ, both members first verify their own files. A member that finds corruption is marked for rebuild. If all files are intact, the members applied the entries differently, and only a majority can decide which replica is wrong:
  * <ul>
- *   <li>A vote needs more than half of all witnesses, so of two members neither can outvote the other. Nothing is given up then,
- *       because it could be the better copy; the difference is reported until a person decides, or it is gone.
- *   <li>A copy that was filled from another one repeats what that one says. It is a witness again when the whole group has agreed
- *       since. A new primary knows of no witness before the whole group has agreed.
+ * <li>A majority is more than half of the voters, so neither member of a group of two can outvote the other. Nothing is rebuilt in that case, because the discarded data could be the correct data. The divergence is reported until an operator resolves it or it disappears.
+ * <li>A replica that was rebuilt from another member only repeats that member's checksum. It has no vote until the whole group has agreed again. A new primary likewise has no voters until the whole group has agreed once.
  * </ul>
- * Owned by one {@link Primary}.
+ * <p>Owned by one {@link Primary}.
  */
 final class Comparisons {
 
-    /** @param stream on which it was said: whoever comes anew may have another state */
+    /**
+     * A member's response to a comparison.
+     *
+     * @param stream the stream that carried the response; a member that reconnects may have different data
+     * @param sound whether the member has verified its files
+     */
     private record Said(long stream, Checksum sum, boolean sound) {}
 
     private final ReplicationSettings settings;
@@ -35,7 +37,7 @@ final class Comparisons {
     private final Fence fence;
     private final OwnSums own;
     private final Set<MemberImage> witnesses = new HashSet<>();
-    private final Map<MemberImage, Said> said = new LinkedHashMap<>(); // at this LSN
+    private final Map<MemberImage, Said> said = new LinkedHashMap<>(); // responses for the current LSN
     private final Set<MemberImage> outvoted = new LinkedHashSet<>();
     private Lsn lsn = Lsn.NONE;
     private boolean settled = true;
@@ -55,10 +57,9 @@ final class Comparisons {
     }
 
     /**
-     * Whether it is time for a checksum entry. While the last one waits for the replicas, another one would say nothing more. Neither would it
-     * in a group at rest, whose log would grow for nothing: unless a member is there that has not said its sum since it came.
+     * Returns whether the primary should append a checksum entry. No entry is due while the previous one is uncommitted. In an idle group, an entry is due only if a member has not reported a checksum on its current stream, so that the log does not grow needlessly.
      *
-     * @param last end of the log
+     * @param last the end of the log
      */
     boolean isDue(Lsn committed, Lsn last, Collection<OutStream> streams, long now) {
         if (now - appendedAt < settings.checksumInterval().toNanos() || appended.compareTo(committed) > 0) return false;
@@ -75,26 +76,26 @@ final class Comparisons {
         appendedAt = now;
     }
 
-    /** What differs although each member has what was written, so that nobody can tell who is right; null: nothing. */
+    /** Returns the divergence that neither verification nor a majority could resolve, or null if there is none. */
     @Nullable Divergence divergence() {
         return divergence;
     }
 
-    /** The last entry at which all members had the same rows; {@link Lsn#NONE}: none of this epoch. */
+    /** Returns the last LSN at which all members had the same rows, or {@link Lsn#NONE} if they have not agreed in this epoch. */
     Lsn agreed() {
         return agreed;
     }
 
-    /** Whether that member may show other rows than this one. */
+    /** Returns whether the member's rows may differ from the primary's. */
     boolean doubts(MemberImage member) {
         return outvoted.contains(member) || divergence != null && divergence.with().contains(member);
     }
 
-    /** The primary's own state has been summed up: the others are asked. */
+    /** Starts a comparison after the primary has computed its own checksum at the given LSN. */
     void begin(Lsn at, Collection<OutStream> streams, long now, Effects out) {
         askedAt = now;
         if (at.compareTo(lsn) <= 0) return;
-        if (!settled) report(out); // who has not answered by now does not help
+        if (!settled) report(out); // conclude the previous comparison without the missing responses
         lsn = at;
         said.clear();
         outvoted.clear();
@@ -102,7 +103,7 @@ final class Comparisons {
         ask(streams, out);
     }
 
-    /** Asks again, now and then, whoever has not said its last word. */
+    /** Periodically repeats the request to members whose final response is outstanding. */
     void tick(Collection<OutStream> streams, long now, Effects out) {
         if (now - askedAt < settings.retry().toNanos()) return;
         askedAt = now;
@@ -122,19 +123,27 @@ final class Comparisons {
         }
     }
 
-    /** @return whether this primary's own copy is the one that is outvoted */
+    /**
+     * Records a member's checksum.
+     *
+     * @return whether the primary itself is outvoted
+     */
     boolean said(MemberImage member, ReplicationMessage.Compared answer, Collection<OutStream> streams, Effects out) {
         if (settled || !answer.lsn().equals(lsn)) return false;
         said.put(member, new Said(answer.stream(), answer.sum(), answer.sound()));
         return judge(streams, out);
     }
 
-    /** This member's own copy was read again and found sound. @return as {@link #said} */
+    /**
+     * Resumes the comparison after the primary has verified its own files.
+     *
+     * @return whether the primary itself is outvoted
+     */
     boolean verified(Collection<OutStream> streams, Effects out) {
         return !settled && judge(streams, out);
     }
 
-    /** That member's copy is gone, or is filled from this one: it is no witness. */
+    /** Removes the vote of a member whose data is lost or is being rebuilt from the primary. */
     void forget(MemberImage member) {
         said.remove(member);
         outvoted.remove(member);
@@ -164,14 +173,14 @@ final class Comparisons {
             return false;
         }
         said.forEach((member, answer) -> {
-            if (!answer.sum.equals(most) && outvoted.add(member)) out.add(new Effect.Note("is outvoted on the state at LSN " + lsn, member));
+            if (!answer.sum.equals(most) && outvoted.add(member)) out.add(new Effect.Note("replica outvoted in the checksum comparison at LSN " + lsn, member));
         });
         if (!mine.equals(most)) settled = true;
         ask(streams, out);
         return !mine.equals(most);
     }
 
-    /** The sum that more than half of all witnesses have, and two at least. */
+    /** Returns the checksum shared by at least two voters and more than half of all voters, or null if there is none. */
     private @Nullable Checksum majority(Checksum mine) {
         var votes = new HashMap<Checksum, Integer>();
         for (MemberImage witness : witnesses) {
@@ -201,7 +210,7 @@ final class Comparisons {
         divergence = new Divergence(lsn, others, String.join("; ", where));
         if (isNews) {
             out.add(Effect.Note.urgent(
-                    "differs at LSN " + lsn + " from " + others + " (" + divergence.where() + "), and nobody can tell who is right", self));
+                    "rows at LSN " + lsn + " differ from those of " + others + " (" + divergence.where() + ") and there is no majority; an operator must choose the replica to rebuild", self));
         }
     }
 }

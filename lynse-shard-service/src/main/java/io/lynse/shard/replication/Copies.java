@@ -10,8 +10,8 @@ import io.lynse.shard.replication.ReplicationMessage.TakeFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose copy is right, as a primary sees it, and what becomes of the others: they are cut to its log or filled from its files; or one of them turns out
- * to be better than its own, and leads. Owned by one {@link Primary}.
+ * Decides, on the primary, how each replica is reconciled. A replica either truncates its log to match the primary's, or is rebuilt from a snapshot. If a replica has applied entries that the primary lacks, the primary yields to that replica instead.
+ * <p>Owned by one {@link Primary}.
  */
 final class Copies {
 
@@ -22,8 +22,8 @@ final class Copies {
     private final Proposals proposals;
     private final Comparisons comparisons;
     private final Inheritance inheritance;
-    private boolean damaged; // this member's own: it serves what it can until another one leads, and fills nobody
-    private boolean madeWay; // to a member that has more
+    private boolean damaged; // the primary's own data is corrupt: it serves until it is replaced, but sends no snapshots
+    private boolean madeWay; // the primary is ready to step down for a member that is ahead of it
 
     Copies(Fence fence, MemberLog log, OutStreams streams, Proposals proposals, Comparisons comparisons, ShardGroupImage promotion) {
         this.fence = fence;
@@ -35,7 +35,7 @@ final class Copies {
         inheritance = new Inheritance(promotion, log.ordered());
     }
 
-    /** This member's own copy is known to be wrong somewhere. */
+    /** Records that the primary's own data is corrupt. */
     void damaged() {
         damaged = true;
     }
@@ -44,18 +44,18 @@ final class Copies {
         return damaged;
     }
 
-    /** Of a damaged primary it is known who is wrong. */
+    /** Returns the unresolved divergence, or null. A corrupt primary reports none, because it is known to be the incorrect member. */
     @Nullable Divergence divergence() {
         if (damaged) return null;
         return inheritance.fork() != null ? inheritance.fork() : comparisons.divergence();
     }
 
-    /** Who has applied what this member lacks; null: nobody. */
+    /** Returns the member that has applied entries that the primary lacks, or null if there is none. */
     @Nullable MemberImage better() {
         return inheritance.better();
     }
 
-    /** The same, once it may lead. */
+    /** Returns the member that is ahead of the primary once that member can be promoted, and null until then. */
     @Nullable MemberImage successor() {
         return madeWay ? inheritance.better() : null;
     }
@@ -70,12 +70,12 @@ final class Copies {
                 return;
             }
             case FORKED -> {
-                stream.heard(now); // to fill it would destroy what was acknowledged before this epoch: a person decides
+                stream.heard(now); // a rebuild would destroy writes acknowledged before this epoch, so an operator must decide
                 return;
             }
         }
         boolean unusable = keep.compareTo(report.applied()) < 0 || keep.next().compareTo(log.first()) < 0;
-        // Whoever is waited for had all that is committed on its disk: this is an older copy of it.
+        // An in-sync member had every committed entry on disk. If it lacks one now, it was restored from an old disk.
         boolean lost = keep.compareTo(committed) < 0;
         if (unusable || proposals.counts(stream.member()) && lost) {
             replace(stream, now, out);
@@ -85,10 +85,7 @@ final class Copies {
         }
     }
 
-    /**
-     * A member has applied what this primary lacks, and is to lead. It may have been marked stale while it was away: it must be active again before this
-     * copy is given up, or nobody could follow.
-     */
+    /** Prepares the promotion of a member that has applied entries that this primary lacks. That member may have been marked stale while it was down. It must rejoin the in-sync set before the primary's data is marked for rebuild, or no member could be promoted. */
     void makeWay(long now, Effects out) {
         MemberImage better = inheritance.better();
         if (better == null) return;
@@ -97,7 +94,7 @@ final class Copies {
         } else if (!proposals.counts(better) || proposals.set().asked() != null) {
             proposals.countIn(better, now, out);
         } else {
-            // Whoever was level with this primary lacks the same: it must not be chosen in place of the better one.
+            // A member that follows this primary lacks the same entries, and must not be promoted instead of the member that is ahead.
             MemberImage worse = proposals.set().counted().stream().filter(member -> followsThis(member) && !member.equals(better)).findFirst().orElse(null);
             if (worse == null) madeWay = true;
             else proposals.giveUpCopy(worse, now, out);
@@ -109,29 +106,29 @@ final class Copies {
         return stream != null && stream.accepted();
     }
 
-    /** The member itself says that its copy is damaged, or given up. */
+    /** Handles a member's report that its data is corrupt or marked for rebuild. */
     void gone(OutStream stream, long now, Effects out) {
-        if (stream.phase() == OutStream.Phase.TAKING_FILES) return; // said before that, and late
+        if (stream.phase() == OutStream.Phase.TAKING_FILES) return; // a delayed report from before the rebuild began
         boolean counted = proposals.counts(stream.member());
         boolean insteadOfReport = stream.phase() == OutStream.Phase.GREETED && !stream.accepted();
         if (counted || !insteadOfReport) {
             if (stream.running()) out.add(new Effect.StopShipping(stream.member()));
-            stream.gone(now); // greeted anew, it will say so again
+            stream.gone(now); // the member repeats its report after the next Hello
         }
         comparisons.forget(stream.member());
         inheritance.forget(stream.member());
         if (counted || insteadOfReport) replace(stream, now, out);
     }
 
-    /** That member's copy is of no use here. */
+    /** Starts the rebuild of a member whose data is unusable. An in-sync member is removed from the in-sync set first. */
     private void replace(OutStream stream, long now, Effects out) {
         comparisons.forget(stream.member());
         if (proposals.counts(stream.member())) {
-            // Its copy is about to go, or lacks what it acknowledged: nobody may count on it any more.
+            // The data is about to be replaced, or lacks acknowledged entries, so the member must leave the in-sync set first.
             stream.heard(now);
             proposals.giveUpCopy(stream.member(), now, out);
         } else if (damaged) {
-            stream.heard(now); // it waits for a primary that has something to give
+            stream.heard(now); // the member waits for a primary with intact data
         } else {
             stream.takesFiles(now);
             out.send(stream.member(), new TakeFiles(fence, stream.number()));

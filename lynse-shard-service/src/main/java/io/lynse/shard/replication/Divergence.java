@@ -8,11 +8,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members whose state differs from the primary's, though all have what was written and none is outvoted. A person decides whose
- * copy is given up.
+ * The members whose rows differ from the primary's, although all files are intact and no member is outvoted. An operator decides which replica to rebuild.
  *
- * @param lsn   at which it was seen last
- * @param where which rows, for people; empty: nobody can tell
+ * @param lsn the LSN at which the difference was last observed
+ * @param with the members that differ from the primary
+ * @param where a human-readable description of the rows that differ; empty if unknown
  */
 public record Divergence(Lsn lsn, Set<MemberImage> with, String where) {
 

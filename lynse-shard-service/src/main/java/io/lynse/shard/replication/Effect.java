@@ -9,70 +9,62 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.Standing;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a member does. The effects of one event are carried out in their order; {@link Persist}, {@link Truncate}, {@link InstallFiles} and
- * {@link GiveUp} are on disk before the next one begins, all others need not be complete.
- */
+/** An action that {@link MemberCore} asks its driver to execute. The effects of one event are executed in order. {@link Persist}, {@link Truncate}, {@link InstallFiles} and {@link GiveUp} must be durable before the next effect begins. All other effects may complete asynchronously. */
 public sealed interface Effect {
 
-    /** Rule 12: what an answer depends on is on disk before the answer. */
+    /** Persists the member's state, before any reply that depends on it is sent (rule 12). */
     record Persist(Standing standing) implements Effect {}
 
-    /** An entry of this primary's own. */
+    /** Appends a client's write to the primary's log. */
     record Append(Lsn lsn, Epoch epoch, @Nullable WriteId writeId, Payload payload, int frames) implements Effect {}
 
-    /** An entry of this primary's own that changes nothing: whoever applies it sums up its state, and {@link Event.Summed} follows. */
+    /** Appends a checksum entry to the primary's log. The entry changes no rows. Each member that applies it computes a checksum of its state and receives {@link Event.Summed}. */
     record AppendChecksum(Lsn lsn, Epoch epoch) implements Effect {}
 
-    /**
-     * Read all files and rows again; {@link Event.Verified} or {@link Event.CopyDamaged} follows. Where that takes longer than it is to the next
-     * checksum entry, which asks again, the reading that was begun for an earlier one will do.
-     */
+    /** Verifies all files and rows. {@link Event.Verified} or {@link Event.CopyDamaged} follows. If the next checksum entry requests a verification while one is still running, the running verification satisfies both requests. */
     record Verify(Lsn lsn) implements Effect {}
 
-    /** Keep in mind, over restarts and until {@link InstallFiles}, that this copy is given up. It stays as it is, and its log is not trimmed. */
+    /** Marks the local data for rebuild. The marker survives restarts until {@link InstallFiles}. The data is kept, and the log is not trimmed. */
     record GiveUp(CopyState state, String reason) implements Effect {}
 
-    /** A follower takes a frame; with the last one of an entry its log is longer by one. */
+    /** Appends a frame on a follower. The last frame of an entry adds that entry to the log. */
     record AppendFrame(ReplicationMessage.Frame frame) implements Effect {}
 
-    /** Bring the log to disk; {@link Event.Forced} follows. */
+    /** Fsyncs the log. {@link Event.Forced} follows. */
     record Force(Lsn upTo) implements Effect {}
 
-    /** Drop this entry, a half one too, and all behind it. */
+    /** Removes this entry, even if it is incomplete, and all later entries. */
     record Truncate(Lsn from) implements Effect {}
 
-    /** Apply the committed entries up to here, in order; {@link Event.Applied} follows for each. */
+    /** Applies the committed entries up to this LSN, in order. {@link Event.Applied} follows for each entry. */
     record Apply(Lsn upTo) implements Effect {}
 
     record Send(MemberImage to, ReplicationMessage message) implements Effect {}
 
-    /** Send the log from here on to the end and, as it grows, beyond, as frames of this stream, until {@link StopShipping}. */
+    /** Sends the log from this LSN as frames of the stream, including entries appended later, until {@link StopShipping}. */
     record Ship(MemberImage to, Fence fence, long stream, Lsn from) implements Effect {}
 
     record StopShipping(MemberImage to) implements Effect {}
 
-    /** Ask the metadata; {@link Event.GroupRead} or {@link Event.GroupUnknown} follows. */
+    /** Proposes a command to the metadata. {@link Event.GroupRead} or {@link Event.GroupUnknown} follows. */
     record Propose(Command command) implements Effect {}
 
-    /** Read the group linearizably; answered as a proposal is. */
+    /** Reads the group from the metadata linearizably. The same events follow as for {@link Propose}. */
     record ReadGroup() implements Effect {}
 
-    /**
-     * Fetch a checkpoint of the primary, lay it aside, and read all of it as {@link Verify} does; {@link Event.FilesFetched} follows if it
-     * is what was written. What is here stays as it is. Whatever fails is tried again, until {@link MemberCore#takesFiles} names another stream or none:
-     * while it does, the primary is told that files are being taken.
-     */
+    /** Fetches a snapshot from the primary, stages it, and verifies it as {@link Verify} does. {@link Event.FilesFetched} follows if the snapshot is intact. The local data is not changed. Failures are retried for as long as {@link MemberCore#takesFiles} returns this stream. During that time, the follower keeps notifying the primary that the transfer is in progress. */
     record FetchFiles(MemberImage from, Epoch epoch, long stream) implements Effect {}
 
-    /** Replace everything here by the files that were fetched for that stream, atomically. */
+    /** Atomically replaces the local data with the snapshot that was fetched for this stream. */
     record InstallFiles(Epoch epoch, long stream) implements Effect {}
 
     record Reply(long request, Answer answer) implements Effect {}
 
     /**
-     * For people: a change of role, of epoch, of the set, or a refusal of an old epoch.
-     * @param urgent somebody should look
+     * Logs an event for operators, such as a change of role, epoch or in-sync set, or a rejected message from an old epoch.
+     *
+     * @param whom the member that the message concerns, if any
+     * @param urgent whether an operator should investigate
      */
     record Note(String what, @Nullable MemberImage whom, boolean urgent) implements Effect {
 

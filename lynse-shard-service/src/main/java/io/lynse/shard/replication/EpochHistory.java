@@ -6,10 +6,7 @@ import io.lynse.storage.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Which epoch wrote which part of a log: the last LSN of each, ascending. Two logs that agree on an epoch agree on everything
- * up to the earlier of their ends of it, because (epoch, LSN) names one entry and all before it.
- */
+/** The last LSN that each epoch wrote to a log, in ascending order. The pair (epoch, LSN) identifies an entry and all entries before it. Two logs that share an epoch are therefore identical up to the lower of their end LSNs for that epoch. */
 public record EpochHistory(List<EpochEnd> ends) {
 
     public static final EpochHistory EMPTY = new EpochHistory(List.of());
@@ -18,12 +15,12 @@ public record EpochHistory(List<EpochEnd> ends) {
         ends = List.copyOf(ends);
         for (int i = 1; i < ends.size(); i++) {
             if (ends.get(i - 1).epoch().compareTo(ends.get(i).epoch()) >= 0 || ends.get(i - 1).last().compareTo(ends.get(i).last()) >= 0) {
-                throw new IllegalArgumentException("epochs and their ends ascend: " + ends);
+                throw new IllegalArgumentException("Epochs and their end LSNs must be strictly ascending: " + ends);
             }
         }
     }
 
-    /** End of the log; {@link Lsn#NONE} of an empty one. */
+    /** Returns the last LSN of the log, or {@link Lsn#NONE} if the log is empty. */
     public Lsn last() {
         return ends.isEmpty() ? Lsn.NONE : ends.getLast().last();
     }
@@ -32,7 +29,11 @@ public record EpochHistory(List<EpochEnd> ends) {
         return ends.isEmpty() ? Epoch.NONE : ends.getLast().epoch();
     }
 
-    /** With one more entry at the end. @throws IllegalArgumentException if it is not the next one, or of an earlier epoch */
+    /**
+     * Returns this history with one entry appended.
+     *
+     * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is lower than the last epoch
+     */
     EpochHistory with(Epoch epoch, Lsn lsn) {
         if (!lsn.equals(last().next()) || epoch.compareTo(lastEpoch()) < 0) {
             throw new IllegalArgumentException("entry " + lsn + " of epoch " + epoch + " does not follow " + ends);
@@ -43,7 +44,7 @@ public record EpochHistory(List<EpochEnd> ends) {
         return new EpochHistory(longer);
     }
 
-    /** Without the entries behind {@code keep}. */
+    /** Returns this history without the entries after {@code keep}. */
     EpochHistory cutTo(Lsn keep) {
         var shorter = new ArrayList<EpochEnd>();
         Lsn before = Lsn.NONE;
@@ -55,10 +56,7 @@ public record EpochHistory(List<EpochEnd> ends) {
         return new EpochHistory(shorter);
     }
 
-    /**
-     * How much of a follower's log is also the primary's: the earlier of both ends of the last epoch that both have (rule 4).
-     * One end alone would not do: a follower may have left an epoch earlier than the primary, or later.
-     */
+    /** Returns the last LSN that a follower's log shares with the primary's: the lower of the two end LSNs of their last common epoch (rule 4). Both ends are needed, because the follower may have left that epoch earlier or later than the primary. */
     static Lsn shared(EpochHistory follower, EpochHistory primary) {
         for (EpochEnd mine : primary.ends().reversed()) {
             for (EpochEnd theirs : follower.ends()) {

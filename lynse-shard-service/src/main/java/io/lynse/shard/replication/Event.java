@@ -9,70 +9,83 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a member. */
+/** An input to {@link MemberCore}. */
 public sealed interface Event {
 
-    /** A coordinator shows the group. @param uri the address under which the caller knows this node */
+    /**
+     * A coordinator sent a view of the group.
+     *
+     * @param uri the address at which the coordinator knows this node
+     */
     record ViewSeen(GroupView view, String uri) implements Event {}
 
-    /** The metadata answered a proposal, accepted or refused, or a linearizable read: this is the group after it. */
+    /** The metadata returned the current state of the group, after a linearizable read or an accepted or rejected proposal. */
     record GroupRead(ShardGroupImage group) implements Event {}
 
-    /** No answer in time. What was proposed may be accepted now, later, or never. */
+    /** The metadata did not respond in time. The proposal may have been accepted, or may be accepted later or never. */
     record GroupUnknown() implements Event {}
 
     /**
-     * @param request for the answer
-     * @param writeId null: the request is never sent again
-     * @param frames  of the entry
+     * A client's write.
+     *
+     * @param request the id that the {@link Effect.Reply} carries
+     * @param writeId the deduplication id, or null if the request is never retried
+     * @param frames the number of frames in the entry
      */
     record Write(long request, Fence fence, @Nullable WriteId writeId, Payload payload, int frames, long deadlineNanos) implements Event {}
 
     record Read(long request, Fence fence, Consistency consistency, long deadlineNanos) implements Event {}
 
     enum Consistency {
-        /** The primary's own knowledge, or that of an active member which the primary confirms. */
+        /** Served by the primary, or by an in-sync replica after a confirmation from the primary. */
         DEFAULT,
-        /** The primary first has its epoch confirmed by all whom it waits for. */
+        /** Served by the primary after the whole in-sync set has confirmed its epoch. */
         STRONG,
-        /** What this member knows to be committed, whatever may have come after it: for when no promotion can come. Only of who was active when it last knew. */
+        /** Served from the entries that the member knows to be committed, which may be outdated. This is the fallback when no promotion is possible. Only a member that was in sync in its latest view serves it. */
         UNCONFIRMED
     }
 
-    /** The log is on disk up to here. Never of a force that was asked for before a {@link Effect.Truncate} or {@link Effect.InstallFiles}. */
+    /** The log is durable up to this LSN. This event is never delivered for an fsync that was requested before an {@link Effect.Truncate} or {@link Effect.InstallFiles}. */
     record Forced(Lsn upTo) implements Event {}
 
     record Applied(Lsn lsn, @Nullable WriteId writeId, Outcome outcome) implements Event {}
 
-    /** A checksum entry is applied, and this is what the state with it sums up to. Never of a state before an {@link Effect.InstallFiles}. */
+    /** A checksum entry was applied, and this is the checksum of the state at that entry. This event is never delivered for a state from before an {@link Effect.InstallFiles}. */
     record Summed(Lsn lsn, Checksum sum) implements Event {}
 
-    /** Everything here was read again since the state at that LSN was summed up, and is what was written. */
+    /** All local files and rows were verified after the checksum at this LSN was computed, and are intact. */
     record Verified(Lsn lsn) implements Event {}
 
     /**
-     * Something here is not what was written, or a person says that this copy is the wrong one. Also the first event of a node that
-     * finds its copy so, or given up, when it starts.
+     * The local data is corrupt, or an operator has marked it for rebuild. This is also the first event on a node that starts with such data.
      *
-     * @param state not whole; of a lost one nothing that the core was told to be found counts
+     * @param state any state except intact; if the data is lost, the core discards the log state that it was created with
      */
     record CopyDamaged(CopyState state, String reason) implements Event {}
 
-    /** A force or a write failed. It is never retried. */
+    /** An fsync or a disk write failed. The operation is never retried. */
     record DiskFailed(String reason) implements Event {}
 
     record Received(MemberImage from, ReplicationMessage message) implements Event {}
 
-    /** A fresh connection was refused: nobody listens there. */
+    /** A new connection to the member was refused, so no process listens at its address. */
     record ConnectionRefused(MemberImage to) implements Event {}
 
-    /** The log let go of what is before this entry. */
+    /** The log deleted the entries before this LSN. */
     record Trimmed(Lsn first) implements Event {}
 
-    /** The files that were asked for lie aside, complete. @param found what this node will hold with them */
+    /**
+     * The requested snapshot is complete and staged.
+     *
+     * @param found the log state that this node will have after installing the snapshot
+     */
     record FilesFetched(Epoch epoch, long stream, MemberLog.Found found) implements Event {}
 
-    /** A switchover is planned: take no new write, so that everything gets committed. @param begin false: it was given up */
+    /**
+     * Starts or cancels a planned switchover. During a switchover the primary rejects new writes, so that all entries become committed.
+     *
+     * @param begin true to start the switchover, false to cancel it
+     */
     record HandOver(boolean begin) implements Event {}
 
     /** Time has passed. */

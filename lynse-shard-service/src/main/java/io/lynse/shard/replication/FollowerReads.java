@@ -8,18 +8,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that wait at a follower. One confirmation of the primary ("you are in my set, committed LSN n"), asked for after the
- * read came, serves all that wait; each is answered when the follower has applied n. Owned by one {@link MemberCore}.
+ * The pending reads of a follower. The follower asks the primary to confirm that it is in the in-sync set, and to return the committed LSN. One confirmation covers all reads that arrived before it was requested. Each read is served once the follower has applied that LSN.
+ * <p>Owned by one {@link MemberCore}.
  */
 final class FollowerReads {
 
-    /** @param upTo what must be applied first; null: not confirmed yet */
+    /**
+     * A pending read.
+     *
+     * @param upTo the LSN that must be applied before the read is served, or null until the primary has confirmed the read
+     */
     private record Waiting(long request, long deadlineNanos, long round, @Nullable Lsn upTo) {}
 
     private List<Waiting> waiting = new ArrayList<>();
     private long round;
 
-    /** @return the round to ask the primary for */
+    /** Adds a read and returns the confirmation round to request from the primary. */
     long add(Event.Read read) {
         waiting.add(new Waiting(read.request(), read.deadlineNanos(), ++round, null));
         return round;
@@ -33,7 +37,11 @@ final class FollowerReads {
         return round;
     }
 
-    /** @param upToRound reads of later rounds came after the question */
+    /**
+     * Handles a confirmation from the primary.
+     *
+     * @param upToRound the last round that is confirmed; reads of later rounds arrived after the confirmation was requested
+     */
     void granted(long upToRound, Lsn committed, Lsn applied, Effects out) {
         waiting.replaceAll(read -> read.upTo == null && read.round <= upToRound ? new Waiting(read.request, read.deadlineNanos, read.round, committed) : read);
         applied(applied, out);
@@ -55,7 +63,7 @@ final class FollowerReads {
         });
     }
 
-    /** What was confirmed under another epoch means nothing now. */
+    /** Rejects all pending reads. A confirmation from another epoch is no longer valid. */
     void giveUp(ShardGroupId group, String reason, Effects out) {
         for (Waiting read : waiting) out.reply(read.request, new Answer.Refused(new LynseError.NotPrimary(group, reason)));
         waiting.clear();

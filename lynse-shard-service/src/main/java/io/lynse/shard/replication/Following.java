@@ -16,20 +16,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member on one stream of a primary of its epoch. It acknowledges, and applies, only what is reconciled with that primary and
- * on its own disk (rules 7 and 8). Owned by one {@link MemberCore}.
+ * The replica's end of one replication stream from the primary of the current epoch. The follower acknowledges and applies only entries that are reconciled with that primary and durable on its own disk (rules 7 and 8).
+ * <p>Owned by one {@link MemberCore}.
  */
 final class Following {
 
     private enum Phase {
         REPORTED,
         RUNNING,
-        /** This copy is damaged or given up: it takes nothing but files. */
+        /** The local data is corrupt or marked for rebuild. The follower accepts only a snapshot. */
         GONE,
         TAKING_FILES
     }
 
-    private static final long NO_ROUND = 0; // confirms no read: those begin with 1
+    private static final long NO_ROUND = 0; // confirms no read, because read rounds start at 1
 
     private final ReplicationSettings settings;
     private final MemberImage primary;
@@ -40,20 +40,21 @@ final class Following {
     private final FollowerReads reads;
 
     private Phase phase = Phase.REPORTED;
-    private Lsn announced = Lsn.NONE; // committed, as the primary says
-    private Lsn inherited = Lsn.NONE; // end of the primary's log when its epoch began
+    private Lsn announced = Lsn.NONE; // the committed LSN that the primary last announced
+    private Lsn inherited = Lsn.NONE; // the end of the primary's log when its epoch began
     private boolean heldBack;
-    private int frames; // of the next entry, here already
-    private @Nullable Lsn missing; // the entry that was asked for, and how many of its frames were here
+    private int frames; // frames of the next entry that have been received
+    private @Nullable Lsn missing; // the entry last requested with a Gap, and the frames of it received by then
     private int missingFrames;
     private long askedAt;
-    private boolean refused; // by the primary's machine, since the primary was last heard
-    private @Nullable Compare compared; // the last that was asked
-    private long toldAt; // that files are still being taken
+    private boolean refused; // a connection to the primary was refused after its last message
+    private @Nullable Compare compared; // the latest comparison request
+    private long toldAt; // when the follower last reported that the snapshot transfer is in progress
 
     /**
-     * Answers a {@link Hello} whose epoch is on disk as seen.
-     * @param whole whether this copy is worth a report
+     * Responds to a {@link Hello} whose epoch has already been persisted.
+     *
+     * @param whole whether the local data is intact; if not, the follower reports corruption instead of its log
      */
     Following(ReplicationSettings settings, MemberImage primary, Hello hello, MemberLog log, OwnSums sums, FollowerReads reads, boolean whole, Effects out) {
         this.settings = settings;
@@ -116,7 +117,7 @@ final class Following {
                 announce(committed, out);
                 acknowledge(out);
             }
-            // Files may take longer than a primary waits for who says nothing, and another stream would begin them anew.
+            // A transfer can outlast the primary's timeout for an unresponsive member, and a new stream would restart the transfer.
             case Commit(_, long number, _) when number == stream && phase == Phase.TAKING_FILES && now - toldAt >= settings.filesTimeout().toNanos() / 4 -> {
                 toldAt = now;
                 out.send(primary, new ReplicationMessage.Confirmed(fence, stream, NO_ROUND));
@@ -131,11 +132,11 @@ final class Following {
             }
             case ReplicationMessage.StillPrimary(_, long number, long round) when number == stream ->
                 out.send(primary, new ReplicationMessage.Confirmed(fence, stream, round));
-            default -> {} // of a stream that is over, or has not begun
+            default -> {} // the message belongs to a stream that has ended or has not begun
         }
     }
 
-    /** Says again what was said last, to a primary that has gone quiet: a connection may be refused, and then it is known to be gone. */
+    /** Repeats the last acknowledgement to an unresponsive primary. If the connection is refused, the primary is known to be down. */
     void knock(Effects out) {
         if (phase == Phase.RUNNING) acknowledge(out);
     }
@@ -160,8 +161,9 @@ final class Following {
     }
 
     /**
-     * Installs what was fetched, if it still is what this stream waits for, and reports anew: the stream begins where the two meet.
-     * @return whether another copy is here now
+     * Installs the fetched snapshot if this stream is still waiting for it, and reports the new log state. Replication resumes from the last LSN that both logs share.
+     *
+     * @return whether the local data was replaced
      */
     boolean filesFetched(Event.FilesFetched files, Effects out) {
         if (phase != Phase.TAKING_FILES || files.stream() != stream || !files.epoch().equals(fence.epoch())) return false;
@@ -175,19 +177,19 @@ final class Following {
         return true;
     }
 
-    /** This copy is damaged or given up. The primary learns it before anything else is said on this stream. */
+    /** Reports to the primary that the local data is corrupt or marked for rebuild, before any other message on this stream. */
     void gone(Effects out) {
-        if (phase == Phase.TAKING_FILES) return; // it is being replaced
+        if (phase == Phase.TAKING_FILES) return; // the data is already being replaced
         phase = Phase.GONE;
         out.send(primary, new ReplicationMessage.Damaged(fence, stream));
     }
 
-    /** Whether that was said on this stream, and of a state that is still here. */
+    /** Returns whether the message was sent on this stream and refers to a checksum of the current local data. */
     boolean concerns(ReplicationMessage.Outvoted outvoted) {
         return outvoted.epoch().equals(fence.epoch()) && outvoted.stream() == stream && phase == Phase.RUNNING && sums.at(outvoted.lsn()) != null;
     }
 
-    /** More is known of this member's own state at that LSN: perhaps it is what the primary waits for. */
+    /** Responds to the pending comparison if it is for this LSN. Called when the local checksum is computed or verified. */
     void knows(Lsn lsn, Effects out) {
         if (compared != null && compared.lsn().equals(lsn) && phase == Phase.RUNNING) compare(out);
     }
@@ -196,7 +198,7 @@ final class Following {
         Compare theirs = Objects.requireNonNull(compared);
         Lsn lsn = theirs.lsn();
         Checksum own = sums.at(lsn);
-        if (own == null) return; // not applied yet, or an entry of long ago
+        if (own == null) return; // the entry is not applied yet, or its checksum was evicted
         if (!own.equals(theirs.sum()) && !sums.isSound(lsn)) sums.verify(lsn, out);
         out.send(primary, new ReplicationMessage.Compared(fence, stream, lsn, own, sums.isSound(lsn)));
     }
@@ -209,9 +211,9 @@ final class Following {
         out.send(primary, new Report(fence, stream, log.history(), log.ordered()));
     }
 
-    /** The one cut of this stream (rule 5), on disk before the first acknowledgement. */
+    /** Truncates the log once for this stream (rule 5). The truncation is durable before the first acknowledgement. */
     private void accepted(Lsn keep, Effects out) {
-        if (keep.compareTo(log.ordered()) < 0 || keep.compareTo(log.last()) > 0) return; // not what this log was told of
+        if (keep.compareTo(log.ordered()) < 0 || keep.compareTo(log.last()) > 0) return; // the Accept does not match the log that was reported
         out.add(new Effect.Truncate(keep.next()));
         log.cutTo(keep);
         frames = 0;
@@ -226,11 +228,11 @@ final class Following {
             gap(next, now, out);
             return;
         }
-        if (frame.lsn().compareTo(next) < 0 || frame.index() < frames) return; // here already
+        if (frame.lsn().compareTo(next) < 0 || frame.index() < frames) return; // duplicate
         out.add(new Effect.AppendFrame(frame));
         if (!frame.last()) {
             frames++;
-            acknowledge(out); // progress inside the entry
+            acknowledge(out); // report progress within the entry
         } else {
             frames = 0;
             log.append(frame.entryEpoch(), frame.lsn(), frame.writeId());
@@ -239,7 +241,7 @@ final class Following {
         announce(frame.committed(), out);
     }
 
-    /** Asks once for what is missing, until it comes or the time for a retry is over: every frame behind the gap shows it again. */
+    /** Requests the missing entry, at most once per retry interval. Every frame after the gap would otherwise repeat the request. */
     private void gap(Lsn next, long now, Effects out) {
         if (next.equals(missing) && frames == missingFrames && now - askedAt < settings.retry().toNanos()) return;
         missing = next;
@@ -259,7 +261,7 @@ final class Following {
     }
 
     private void acknowledge(Effects out) {
-        // Who applies too slowly acknowledges too slowly: a promotion would have to wait for the rest.
+        // A follower that applies slowly also delays its acknowledgements. This limits the backlog that it must apply if it is promoted.
         Lsn most = new Lsn(log.applied().value() + settings.applyLagMax());
         heldBack = announced.compareTo(most) > 0 && log.durable().compareTo(most) > 0;
         out.send(primary, new Ack(fence, stream, heldBack ? most : log.durable(), log.last().next(), frames));

@@ -9,19 +9,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that a primary leads from an older copy of its own disk. Whoever was active when its epoch began had all that was committed until
- * then, and so should the primary (rule 11): one of them that has applied more shows what the primary has lost. After a forced promotion, which
- * may lose something, all others are stale, and their reports say nothing of that kind. Owned by one {@link Copies}.
+ * Detects that the primary was restored from an old copy of its disk. Every member that was in sync when the epoch began had all entries committed until then, and so should the primary (rule 11). If such a member has applied entries that the primary lacks, the primary has lost them.
+ * <p>A forced promotion may lose entries, but it marks all other members stale, so their reports are not considered. Owned by one {@link Copies}.
  */
 final class Inheritance {
 
-    /** What a member's report says of the primary that reads it. */
+    /** What a member's report reveals about the primary's log. */
     enum Finding {
-        /** The primary lacks nothing, as far as this member can tell. */
+        /** The report shows no entry that the primary lacks. */
         COMPLETE,
-        /** The member has all that the primary has committed, and more. */
+        /** The member has every entry that the primary has committed, and has applied more. */
         LACKING,
-        /** The primary lacks entries, but has committed others since it leads: neither copy has everything. */
+        /** The primary lacks entries, but has committed different ones in this epoch. Neither log is complete. */
         FORKED
     }
 
@@ -31,19 +30,25 @@ final class Inheritance {
     private Lsn forkedAt = Lsn.NONE;
     private @Nullable MemberImage better;
 
-    /** @param known committed, as far as the primary's own disk tells */
+    /**
+     * Creates a detector for one epoch.
+     *
+     * @param known the committed LSN according to the primary's own disk
+     */
     Inheritance(ShardGroupImage promotion, Lsn known) {
         heirs = new HashSet<>(promotion.activeMembers());
         this.known = known;
     }
 
     /**
-     * @param keep      how much the member's log and the primary's have in common
-     * @param applied   by the member
-     * @param committed by the primary
+     * Checks a member's report against the primary's log.
+     *
+     * @param keep the last LSN that the member's log shares with the primary's
+     * @param applied the member's applied LSN
+     * @param committed the primary's committed LSN
      */
     Finding look(MemberImage member, Lsn keep, Lsn applied, Lsn committed, Effects out) {
-        // A member without something that this disk knew to be committed has another history: its own is the older copy, from before a forced promotion.
+        // If the member lacks an entry that the primary's disk records as committed, the member has the old disk, from before a forced promotion.
         if (!heirs.contains(member) || keep.compareTo(applied) >= 0 || keep.compareTo(known) < 0) {
             forget(member);
             return Finding.COMPLETE;
@@ -54,22 +59,22 @@ final class Inheritance {
         }
         forkedAt = keep;
         if (forked.add(member)) {
-            out.add(Effect.Note.urgent("has applied LSN " + keep.next() + " to " + applied + ", which this primary lacks and has written anew: nobody can tell who is right", member));
+            out.add(Effect.Note.urgent("replica has applied LSN " + keep.next() + " to " + applied + ", where this primary has committed different entries; an operator must choose the replica to rebuild", member));
         }
         return Finding.FORKED;
     }
 
-    /** Who should lead instead; null: nobody. */
+    /** Returns the member that should be the primary instead, or null if there is none. */
     @Nullable MemberImage better() {
         return better;
     }
 
-    /** Members that have applied what this primary lacks, and lack what it has committed; null: there are none. */
+    /** Returns the members that have applied entries that the primary lacks, and lack entries that it has committed. Returns null if there are none. */
     @Nullable Divergence fork() {
-        return forked.isEmpty() ? null : new Divergence(forkedAt, forked, "all that was written behind this LSN: the primary began from an older copy of its disk");
+        return forked.isEmpty() ? null : new Divergence(forkedAt, forked, "all writes after this LSN, because the primary started from an old copy of its disk");
     }
 
-    /** That copy is given up, or its node is no member any more. */
+    /** Forgets a member whose data is marked for rebuild, or that has left the group. */
     void forget(MemberImage member) {
         forked.remove(member);
         if (member.equals(better)) better = null;

@@ -4,19 +4,22 @@ import io.lynse.model.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica that commits wait for although nobody counts on it yet. Where writes never pause, one that keeps up would lack for ever what was
- * committed without it in the last few milliseconds, and never be level (rule 3). To wait for one more is always safe; nothing was proposed yet,
- * so it can be given up at any time. Owned by one {@link Primary}.
+ * Delays commits briefly for one replica that is nearly caught up but not yet in the in-sync set. Under continuous writes, such a replica would always lack the entries of the last few milliseconds and could never join (rule 3).
+ * <p>Waiting for an additional replica is always safe. The wait can end at any time, because nothing has been proposed yet. Owned by one {@link Primary}.
  */
 final class Joining {
 
     private final ReplicationSettings settings;
-    private Lsn lately; // committed then, which is a heartbeat ago at most
+    private Lsn lately; // the committed LSN at most one heartbeat interval ago
     private long noted;
     private @Nullable OutStream stream;
     private long begunAt;
 
-    /** @param inherited the end of the log that this primary began with */
+    /**
+     * Creates the state for one epoch.
+     *
+     * @param inherited the end of the primary's log when the epoch began
+     */
     Joining(ReplicationSettings settings, Lsn inherited, long now) {
         this.settings = settings;
         lately = inherited;
@@ -24,31 +27,35 @@ final class Joining {
         begunAt = now - settings.replicationTimeout().toNanos();
     }
 
-    /** @return whether commits wait for nobody any more who was not level in time */
+    /**
+     * Ends the wait if the replica has not caught up in time.
+     *
+     * @return whether the wait ended, so that commits can advance
+     */
     boolean tick(Lsn committed, long now) {
         if (now - noted >= settings.heartbeat().toNanos()) {
             lately = committed;
             noted = now;
         }
-        // As long as writes may stand still for a replica that is no faster after all; the next attempt comes when that is a small part of the time.
+        // A slow replica stalls writes for at most one heartbeat interval. Attempts are one replication timeout apart, so stalls take a small share of the time.
         if (stream == null || now - begunAt < settings.heartbeat().toNanos()) return false;
         stream = null;
         return true;
     }
 
-    /** This replica is not level. If it has all that was committed a moment ago, commits wait for it from now on, until it is. */
+    /** Starts to delay commits for a replica that is not caught up, if it has all entries that were committed one heartbeat ago. */
     void consider(OutStream candidate, long now) {
         if (stream != null || candidate.durable().compareTo(lately) < 0 || now - begunAt < settings.replicationTimeout().toNanos()) return;
         stream = candidate;
         begunAt = now;
     }
 
-    /** Whoever is counted is waited for all the same. */
+    /** Ends the wait for a replica that has joined the in-sync set. Commits now wait for it as for any other member. */
     void counted(OutStream level) {
         if (stream == level) stream = null;
     }
 
-    /** @return how far of that may be committed */
+    /** Limits a commit LSN to the entries that the joining replica has on disk. */
     Lsn bound(Lsn everywhere) {
         return stream == null ? everywhere : EpochHistory.earlier(everywhere, stream.durable());
     }

@@ -22,8 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a shard group: follows its primary, or leads. One event at a time, with the time at which it happened; the
- * effects are carried out in order before the next one (see {@link Effect}). Not safe for use by several threads.
+ * The replication state machine of one shard group member, as either the primary or a follower. It processes one event at a time, with the time at which the event occurred. The caller executes the returned effects in order before the next event (see {@link Effect}).
+ * <p>This class is not thread-safe.
  */
 public final class MemberCore {
 
@@ -38,16 +38,18 @@ public final class MemberCore {
     private @Nullable String failure;
     private CopyState copy = CopyState.WHOLE;
     private String damage = "";
-    private boolean verified; // this process has led, or has caught up with a primary
+    private boolean verified; // this process has been the primary, or has caught up with a primary
     private boolean awaitsFirstView; // the member was restarted, and no coordinator has probed it since
     private long askedToReadAt;
     private long knockedAt;
-    private long heardAt; // the primary of the newest epoch, or since when it could have been heard
+    private long heardAt; // the last contact with the current primary; without contact, when this process started or learned of the epoch
 
     /**
-     * @param stored what the node kept of its place in the world
-     * @param found  what its disk holds
-     * @param nanos  monotonic, as in {@link #on}
+     * Creates a member from the state on its disk.
+     *
+     * @param stored the persisted membership state
+     * @param found the recovered log state
+     * @param nanos the monotonic time, as in {@link #on}
      */
     public MemberCore(ReplicationSettings settings, NodeId self, Standing stored, MemberLog.Found found, long nanos) {
         this.settings = settings;
@@ -58,7 +60,11 @@ public final class MemberCore {
         this.knockedAt = nanos;
     }
 
-    /** @param nanos monotonic; never less than at the event before */
+    /**
+     * Processes an event and returns its effects.
+     *
+     * @param nanos the monotonic time, not less than that of the previous event
+     */
     public List<Effect> on(Event event, long nanos) {
         var out = new Effects();
         switch (event) {
@@ -69,7 +75,7 @@ public final class MemberCore {
                 if (following != null) following.applied(out);
             }
             case Event.Forced(Lsn upTo) -> {
-                if (failure != null || copy == CopyState.LOST) break; // what a failed force left on disk is unknown
+                if (failure != null || copy == CopyState.LOST) break; // the disk contents are unknown after a failed fsync
                 log.forced(upTo);
                 if (primary != null) primary.forced(out);
                 if (following != null) following.forced(out);
@@ -79,7 +85,7 @@ public final class MemberCore {
             case Event.Read read -> read(read, nanos, out);
             case Event.ViewSeen(var view, String uri) -> view(view, uri, nanos, out);
             case Event.GroupRead(var group) -> group(group, nanos, out);
-            case Event.GroupUnknown() -> {} // asked again in time
+            case Event.GroupUnknown() -> {} // the request is retried later
             case Event.ConnectionRefused(var to) -> {
                 if (primary != null) primary.connectionRefused(to, nanos, out);
                 if (following != null) following.connectionRefused(to);
@@ -89,7 +95,7 @@ public final class MemberCore {
                 stepDown(reason, out);
                 forgetPrimary(reason, out);
             }
-            // Whoever began another stream meanwhile must not lose what it took there.
+            // If another stream has started in the meantime, installing the snapshot would lose the entries received on it.
             case Event.FilesFetched fetched -> {
                 if (following != null && following.filesFetched(fetched, out)) {
                     copy = CopyState.WHOLE;
@@ -114,15 +120,15 @@ public final class MemberCore {
             }
             case Event.Tick() -> tick(nanos, out);
         }
-        if (primary != null && primary.isOutvoted()) damaged(CopyState.DAMAGED, "most members have another state", out);
+        if (primary != null && primary.isOutvoted()) damaged(CopyState.DAMAGED, "its checksum differs from that of the majority", out);
         MemberImage successor = primary == null ? null : primary.successor();
-        // Lost, not damaged: it must not lead again while that member is away, for what it lacks was acknowledged.
-        if (successor != null) damaged(CopyState.LOST, "it is an older copy of this node's disk: " + successor + " has applied what it lacks", out);
+        // The state is LOST, not DAMAGED. This node lacks acknowledged writes, so it must not be promoted even while the successor is down.
+        if (successor != null) damaged(CopyState.LOST, "the node started from an old copy of its disk: " + successor + " has applied entries that it lacks", out);
         verified |= primary != null || (following != null && following.hasCaughtUp());
         return out.all();
     }
 
-    /** Whether it follows a primary that it heard within that time. */
+    /** Returns whether this member is a follower and has received a message from its primary within the given duration. */
     public boolean hears(Duration lately, long nanos) {
         return following != null && nanos - heardAt < lately.toNanos();
     }
@@ -147,17 +153,17 @@ public final class MemberCore {
                 failure != null ? failure : copy != CopyState.WHOLE ? damage : told.trouble());
     }
 
-    /** What this node is. Its standing is on disk when the effects of the last event are carried out. */
+    /** Returns the runtime state. Its persistent part is durable once the effects of the last event have been executed. */
     public Situation situation() {
         return now;
     }
 
-    /** Why {@link Event.ViewSeen} would change nothing and should not; null: there is no reason. */
+    /** Returns the reason why this member would reject the view, or null if it would not. */
     public @Nullable String refuses(GroupView view, String uri) {
         return MembershipPolicy.onView(now, view, uri, holdsUnknown()) instanceof ViewDecision.Refuse(var reason) ? reason : null;
     }
 
-    /** What a default read must name to be served here at once, as {@link Event.Read} would; null: none is. */
+    /** Returns the fence with which a default {@link Event.Read} would be served immediately, or null if no read would be. */
     public @Nullable Fence serves() {
         Standing.Place place = now.standing().place();
         Primary leading = primary;
@@ -165,36 +171,40 @@ public final class MemberCore {
         return new Fence(place.view().group(), leading.epoch());
     }
 
-    /** The members whom this node waits for before it commits, while it leads; null: it does not. For status pages and tests. */
+    /** Returns the in-sync set, or null if this member is not the primary. Used by status pages and tests. */
     public @Nullable ActiveMembers leading() {
         return primary == null ? null : new ActiveMembers(primary.epoch(), primary.committed(), List.copyOf(primary.set().counted()));
     }
 
-    /** Whether this node leads and has replicas, of which none is active. */
+    /** Returns whether this member is the primary and has replicas, none of which is in sync. */
     public boolean leadsAlone() {
         return primary != null && primary.isAlone();
     }
 
-    /** @param committed up to here, by this primary */
+    /**
+     * The primary's in-sync set.
+     *
+     * @param committed the primary's committed LSN
+     */
     public record ActiveMembers(Epoch epoch, Lsn committed, List<MemberImage> counted) {}
 
-    /** For which stream files are fetched, or were and are installed next; null: for none, as what was asked for is wanted no more. */
+    /** Returns the stream whose snapshot is being fetched or is ready to be installed, or null if no snapshot is needed. */
     public @Nullable FilesWanted takesFiles() {
         Following now = following;
         return now != null && now.takesFiles() ? new FilesWanted(now.epoch(), now.stream()) : null;
     }
 
-    /** See {@link Effect.FetchFiles}. */
+    /** Identifies the stream that needs a snapshot. See {@link Effect.FetchFiles}. */
     public record FilesWanted(Epoch epoch, long stream) {}
 
     private void received(MemberImage from, ReplicationMessage message, long nanos, Effects out) {
         Standing standing = now.standing();
         Epoch epoch = message.epoch();
         Standing.Place place = standing.place();
-        if (failure != null || place == null) return; // it says nothing, like a dead one; or was not made a member yet
+        if (failure != null || place == null) return; // a failed or unassigned member does not respond
         if (!message.fence().group().equals(place.view().group())) {
-            // The disk here is of another group than the sender believes: its epochs and streams are not this group's.
-            out.add(new Effect.Note("refused a message of shard group " + message.fence().group() + ", this disk belongs to " + place.view().group(), from));
+            // This disk belongs to another group than the sender expects, so their epochs and streams are unrelated.
+            out.add(new Effect.Note("rejected a message for shard group " + message.fence().group() + "; this data directory belongs to group " + place.view().group(), from));
             return;
         }
         if (message instanceof Fenced) {
@@ -202,13 +212,13 @@ public final class MemberCore {
             return;
         }
         if (epoch.compareTo(standing.seen()) < 0) {
-            out.add(new Effect.Note("refused a message of epoch " + epoch + ", has seen " + standing.seen(), from));
+            out.add(new Effect.Note("rejected a message from old epoch " + epoch + "; the highest known epoch is " + standing.seen(), from));
             out.send(from, new Fenced(new Fence(place.view().group(), standing.seen())));
             return;
         }
         if (message instanceof Outvoted outvoted) {
             if (following != null && from.equals(following.primary()) && following.concerns(outvoted)) {
-                damaged(CopyState.DAMAGED, "most members have another state at LSN " + outvoted.lsn(), out);
+                damaged(CopyState.DAMAGED, "its checksum differs from that of the majority at LSN " + outvoted.lsn(), out);
             }
         } else if (message instanceof Hello hello) {
             greeted(from, hello, nanos, out);
@@ -223,11 +233,11 @@ public final class MemberCore {
     private void greeted(MemberImage from, Hello hello, long nanos, Effects out) {
         Standing.Place place = now.standing().place();
         if (place != null && !place.uri().equals(hello.to().uri())) {
-            // A copy of another member's disk: this log is not the one that the primary means.
-            out.add(new Effect.Note("refused a stream for " + hello.to() + ", this disk belongs to the member at " + place.uri(), from));
+            // This disk is a copy of another member's disk, so its log is not the one that the primary addresses.
+            out.add(new Effect.Note("rejected a stream for " + hello.to() + "; this data directory belongs to the member at " + place.uri(), from));
             return;
         }
-        if (primary != null && primary.epoch().equals(hello.epoch())) return; // none other leads this epoch
+        if (primary != null && primary.epoch().equals(hello.epoch())) return; // an epoch has only one primary
         heardAt = nanos;
         if (hello.epoch().compareTo(now.standing().seen()) > 0) see(hello.epoch(), "epoch " + hello.epoch() + " has begun", out);
         boolean late = following != null && following.epoch().equals(hello.epoch()) && following.stream() >= hello.stream();
@@ -264,37 +274,34 @@ public final class MemberCore {
         }
     }
 
-    /** Whether the primary can confirm reads. Of one that is gone nobody waits for it: the caller asks elsewhere at once, or for what this member knows. */
+    /** Returns whether the primary is able to confirm reads. If it is down, the read is rejected immediately, so that the caller can try another member or an unconfirmed read. */
     private boolean isConfirmed(Following from, long nanos) {
         return from.isRunning() && !from.refused() && nanos - heardAt < settings.replicationTimeout().toNanos();
     }
 
-    /** Of whatever epoch: who asks so has nobody left to ask which one is the newest. Who was stale the last time it heard of itself may lack much more. */
+    /** Serves a read regardless of its epoch, because the caller cannot learn the current epoch. A member that was stale in its latest view rejects the read, because it may be far behind. */
     private void unconfirmed(Event.Read read, Effects out) {
         Standing.Place place = now.standing().place();
         boolean complete = place != null && place.view().group().equals(read.fence().group()) && place.isActive(now.self());
         out.reply(read.request(), complete
                 ? new Answer.Readable(log.applied())
-                : new Answer.Refused(new LynseError.NotPrimary(read.fence().group(), "it was no active member of the group when it last heard of it")));
+                : new Answer.Refused(new LynseError.NotPrimary(read.fence().group(), "the node was not in the in-sync set in its latest view of the group")));
     }
 
-    /** Whether the request is refused because there is nothing here to serve it from. */
+    /** Rejects the request if the disk has failed or the local data is lost, and returns whether it did. */
     private boolean servesNothing(long request, Fence fence, Effects out) {
         String reason = failure != null ? failure : copy == CopyState.LOST ? damage : null;
         if (reason != null) out.reply(request, new Answer.Refused(new LynseError.NotPrimary(fence.group(), reason)));
         return reason != null;
     }
 
-    /**
-     * The copy is given up: a replica takes files instead. A primary goes on with what it can read until a member whose copy is whole
-     * leads; there may be none. Only from a lost copy nothing can be served.
-     */
+    /** Marks the local data for rebuild. A replica then accepts only a snapshot. A primary keeps serving the data that it can read until an intact member is promoted, because there may be no such member. If the data is lost, the member serves nothing. */
     private void damaged(CopyState state, String reason, Effects out) {
         if (state.compareTo(copy) <= 0) return;
         copy = state;
         damage = reason;
         out.add(new Effect.GiveUp(state, reason));
-        out.add(new Effect.Note("its copy is " + state.text() + ": " + reason, null));
+        out.add(new Effect.Note("local data is " + state.text() + ": " + reason, null));
         if (state == CopyState.LOST) {
             stepDown(reason, out);
             log.replacedBy(MemberLog.Found.NOTHING);
@@ -305,17 +312,17 @@ public final class MemberCore {
         if (place != null) reads.giveUp(place.view().group(), reason, out);
     }
 
-    /** Judges a request's epoch; what a later one teaches is on disk before the answer. */
+    /** Checks a request's epoch. A higher epoch is persisted before the reply. */
     private FenceDecision fence(Fence fence, Effects out) {
         FenceDecision decision = MembershipPolicy.onFence(now, fence, MembershipPolicy.Purpose.WRITE);
-        if (decision instanceof FenceDecision.StepDown(var next, _)) see(next.standing().seen(), "a request knows epoch " + next.standing().seen(), out);
+        if (decision instanceof FenceDecision.StepDown(var next, _)) see(next.standing().seen(), "a request carried the newer epoch " + next.standing().seen(), out);
         return decision;
     }
 
     private void view(GroupView view, String uri, long nanos, Effects out) {
         switch (MembershipPolicy.onView(now, view, uri, holdsUnknown())) {
             case ViewDecision.Keep() -> awaitsFirstView = false;
-            case ViewDecision.Refuse(var reason) -> out.add(new Effect.Note("view refused: " + reason, null));
+            case ViewDecision.Refuse(var reason) -> out.add(new Effect.Note("rejected a view: " + reason, null));
             case ViewDecision.Adopt(var next) -> {
                 // A promotion in the first view was decided before this process started. If the disk is an old copy, the
                 // member may have led that epoch already. It waits for a new promotion, which checks its log.
@@ -345,13 +352,13 @@ public final class MemberCore {
         if (next.leading().equals(Epoch.NONE) || failure != null || copy == CopyState.LOST) return;
         var self = new MemberImage(view.primary().uri(), next.self());
         primary = new Primary(settings, view.durability(), self, view.ledBy(self), log, sums, nanos, out);
-        if (copy != CopyState.WHOLE) primary.damaged(); // it was chosen before this was known
-        out.add(new Effect.Note("leads epoch " + next.leading() + " from LSN " + log.last(), self));
+        if (copy != CopyState.WHOLE) primary.damaged(); // the promotion was decided before the corruption was known
+        out.add(new Effect.Note("became primary in epoch " + next.leading() + " at LSN " + log.last(), self));
     }
 
     private void group(ShardGroupImage group, long nanos, Effects out) {
         if (primary == null || !primary.epoch().equals(group.epoch())) {
-            // A read brings no view, and so no place in the group; but the epoch is over.
+            // A metadata read carries no view, so the assignment stays unchanged. It can still show that the epoch has ended.
             if (group.epoch().compareTo(now.standing().seen()) > 0) see(group.epoch(), "epoch " + group.epoch() + " has begun", out);
             return;
         }
@@ -372,7 +379,7 @@ public final class MemberCore {
         }
     }
 
-    /** A later epoch exists: kept on disk, and this node leads no more. */
+    /** Persists a higher epoch, and stops acting as the primary or a follower of the old epoch. */
     private void see(Epoch epoch, String reason, Effects out) {
         Standing standing = now.standing();
         Situation next = new Situation(now.self(), new Standing(standing.place(), epoch, standing.led()), Epoch.NONE);
@@ -387,7 +394,7 @@ public final class MemberCore {
         if (was == null) return;
         primary = null;
         was.stepDown(reason, out);
-        out.add(new Effect.Note("leads no more: " + reason, null));
+        out.add(new Effect.Note("stepped down as primary: " + reason, null));
     }
 
     private void forgetPrimary(String reason, Effects out) {
@@ -398,7 +405,7 @@ public final class MemberCore {
 
     private Primary requireLeading() {
         Primary leading = primary;
-        if (leading == null) throw new IllegalStateException("the situation says that epoch " + now.leading() + " is led here");
+        if (leading == null) throw new IllegalStateException("The runtime state marks this node as the primary of epoch " + now.leading() + ", but it has no Primary instance");
         return leading;
     }
 }

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the protocol knows of this node's log and of what was applied from it. Owned by one {@link MemberCore}. No bytes are here: the log
- * itself is lynse-engine's {@code ReplicatedLog}, on which {@link Effect}s are carried out.
+ * The protocol's bookkeeping for the local log: LSN ranges, epochs, write ids and cached results. It holds no entry data. The log itself is the engine's {@code ReplicatedLog}, on which the {@link Effect}s are executed.
+ * <p>Owned by one {@link MemberCore}.
  */
 public final class MemberLog {
 
     private final int rememberedLsns;
-    private final TreeMap<Lsn, WriteId> waiting = new TreeMap<>(); // by entry, those that are not applied
+    private final TreeMap<Lsn, WriteId> waiting = new TreeMap<>(); // write ids of the entries that are not applied yet
     private final Map<WriteId, Lsn> entries = new HashMap<>();
     private final LinkedHashMap<WriteId, Remembered> results = new LinkedHashMap<>(); // oldest first
 
@@ -23,19 +23,19 @@ public final class MemberLog {
     private EpochHistory history = EpochHistory.EMPTY;
     private Lsn durable = Lsn.NONE;
     private Lsn applied = Lsn.NONE;
-    private Lsn ordered = Lsn.NONE; // was committed, and is applied or on its way into the rows
+    private Lsn ordered = Lsn.NONE; // committed and submitted for applying, but possibly not applied yet
 
-    /** What a write id came to. */
+    /** The cached result of a write id. */
     public record Remembered(Lsn lsn, Outcome outcome) {}
 
     /**
-     * What a node finds on its disk.
+     * The log state that a node recovers from its disk.
      *
-     * @param first   the first entry that the log still has, or would have
-     * @param history all of it is durable
-     * @param applied everything up to here is applied, and so was committed
-     * @param waiting write ids of the entries behind that
-     * @param results remembered ones, oldest first
+     * @param first the first retained LSN, or the next LSN if the log is empty
+     * @param history the epochs of the log, all of which is durable
+     * @param applied the applied LSN; all entries up to it are committed
+     * @param waiting the write ids of the entries after the applied LSN
+     * @param results the cached results, oldest first
      */
     public record Found(Lsn first, EpochHistory history, Lsn applied, Map<Lsn, WriteId> waiting, Map<WriteId, Remembered> results) {
         public static final Found NOTHING = new Found(Lsn.NONE.next(), EpochHistory.EMPTY, Lsn.NONE, Map.of(), Map.of());
@@ -46,7 +46,7 @@ public final class MemberLog {
         begin(found);
     }
 
-    /** Everything here was replaced. */
+    /** Resets this state after the local data was replaced. */
     void replacedBy(Found found) {
         waiting.clear();
         entries.clear();
@@ -64,7 +64,7 @@ public final class MemberLog {
         results.putAll(found.results());
     }
 
-    /** The first entry that the log still has, or would have. */
+    /** Returns the first retained LSN, or the next LSN if the log is empty. */
     Lsn first() {
         return first;
     }
@@ -89,19 +89,19 @@ public final class MemberLog {
         return applied;
     }
 
-    /** Up to here the shell was told to apply: nothing of that can be cut any more, though it may not be applied yet. */
+    /** Returns the highest LSN submitted for applying. Entries up to it cannot be truncated, even if they are not applied yet. */
     Lsn ordered() {
         return ordered;
     }
 
-    /** @return whether that is more than before */
+    /** Records that the entries up to this LSN are submitted for applying, and returns whether that LSN advanced. */
     boolean order(Lsn upTo) {
         if (upTo.compareTo(ordered) <= 0) return false;
         ordered = upTo;
         return true;
     }
 
-    /** The entry that carries this write id and is not applied yet; null: there is none. */
+    /** Returns the LSN of the unapplied entry with this write id, or null if there is none. */
     @Nullable Lsn entryOf(WriteId id) {
         return entries.get(id);
     }
@@ -116,13 +116,17 @@ public final class MemberLog {
     }
 
     void forced(Lsn upTo) {
-        // A force that was asked for before a cut speaks of entries that are gone.
+        // An fsync that was requested before a truncation can cover entries that no longer exist.
         durable = EpochHistory.later(durable, EpochHistory.earlier(upTo, last()));
     }
 
-    /** @throws IllegalStateException if an entry would go that is applied, or about to be: it was committed */
+    /**
+     * Removes the entries after {@code keep}.
+     *
+     * @throws IllegalStateException if this would remove a committed entry that was submitted for applying
+     */
     void cutTo(Lsn keep) {
-        if (keep.compareTo(ordered) < 0) throw new IllegalStateException("a cut to " + keep + " would undo what is applied up to " + ordered);
+        if (keep.compareTo(ordered) < 0) throw new IllegalStateException("Cannot truncate the log to LSN " + keep + ": entries are applied up to LSN " + ordered);
         history = history.cutTo(keep);
         durable = EpochHistory.earlier(durable, keep);
         var gone = waiting.tailMap(keep, false);
@@ -141,6 +145,6 @@ public final class MemberLog {
 
     private void waits(Lsn lsn, WriteId id) {
         waiting.put(lsn, id);
-        entries.putIfAbsent(id, lsn); // the first of two decides, the second will be answered by its result
+        entries.putIfAbsent(id, lsn); // the first entry with an id takes effect; a duplicate gets its result
     }
 }

@@ -8,22 +8,22 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member says of itself to a probe.
+ * A member's status, returned in response to a probe.
  *
- * @param leads      whether it writes in its view's epoch, now
- * @param seen       highest epoch it has seen
- * @param led        highest epoch it has led
- * @param lastEpoch  epoch of its last entry
- * @param last       end of its log
- * @param applied    everything up to here is applied
- * @param unverified since it started, the member has neither led nor caught up with a primary, so its disk may be an old copy
- * @param silence    since it last heard the primary of its epoch; of a primary: zero. Since its start, if it never heard it
- * @param refused    whether that primary's machine has refused a connection since: no process listens there
- * @param handedOver a switchover may take place now: all is committed, and nothing more is taken
- * @param copy       what it knows of its own copy
- * @param divergence of a primary: members whose state is another one, and nobody can tell whose is right; null: none
- * @param agreed     of a primary: the last entry at which all members had the same rows; {@link Lsn#NONE}: none of its epoch
- * @param trouble    why it does not lead, or should not while there is another; empty: nothing
+ * @param leads whether the member is currently the primary of its view's epoch
+ * @param seen the highest epoch that the member has seen
+ * @param led the highest epoch in which the member was the primary
+ * @param lastEpoch the epoch of its last log entry
+ * @param last the end of its log
+ * @param applied its applied LSN
+ * @param unverified whether the member has neither been the primary nor caught up with one since it started, so that its disk may be an old copy
+ * @param silence the time since the last message from the current primary, or since startup if there was none; zero on a primary
+ * @param refused whether a connection to the primary was refused since then, which means that its process is down
+ * @param handedOver whether a switchover can proceed: all entries are committed and new writes are rejected
+ * @param copy the integrity of the member's data
+ * @param divergence on a primary, the members whose rows differ without a majority to decide; otherwise null
+ * @param agreed on a primary, the last LSN at which all members had the same rows; {@link Lsn#NONE} if they have not agreed in this epoch
+ * @param trouble why the member is not the primary, or should not be if another member is available; empty if there is no problem
  */
 public record MemberReport(
         Role role,
@@ -42,7 +42,7 @@ public record MemberReport(
         Lsn agreed,
         String trouble) {
 
-    /** The same, of a copy that lacks a part, and whether it counts as whole all the same. */
+    /** Returns this report for a member that lacks part of its data, with the given description and integrity. */
     public MemberReport lacking(String what, CopyState copy) {
         return new MemberReport(role, leads, seen, led, lastEpoch, last, applied, unverified, silence, refused, handedOver, copy, divergence, agreed, what);
     }

@@ -4,33 +4,33 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/** What a primary knows of one other member, in this epoch. Owned by {@link Primary}. */
+/** The primary's record of one follower's stream and progress in the current epoch. Owned by {@link Primary}. */
 final class OutStream {
 
     enum Phase {
-        /** Hello was said; the member's report is awaited. */
+        /** The primary has sent Hello and waits for the member's report. */
         GREETED,
-        /** Reconciled: the member's durable LSN counts (rule 7). */
+        /** The logs are reconciled, so the member's durable LSN counts towards commits (rule 7). */
         RUNNING,
-        /** The member takes files; it reports again when it has them. */
+        /** The member is fetching a snapshot. It reports again after installing it. */
         TAKING_FILES,
-        /** The member's copy is damaged: nothing that it said on this stream counts, and the next one is begun. */
+        /** The member's data is corrupt. Its messages on this stream are ignored, and a new stream will start. */
         GONE
     }
 
     private final MemberImage member;
     private long number;
     private Phase phase = Phase.GREETED;
-    private boolean accepted; // the one cut of this stream was sent
+    private boolean accepted; // the Accept with this stream's only truncation was sent
     private Lsn keep = Lsn.NONE;
     private Lsn durable = Lsn.NONE;
     private Lsn next = Lsn.NONE;
     private int frames;
-    private long heardAt; // any answer on this stream
+    private long heardAt; // the last response on this stream, or the start of the stream
     private long answeredAt; // the last message from the member, on any stream
-    private boolean refused; // a connection, and nothing was heard since
-    private long movedAt; // progress, or the moment from which progress was due
-    private @Nullable Lsn shippedFrom; // on this stream, the last time
+    private boolean refused; // a connection was refused after the member's last message
+    private long movedAt; // the last progress, or the time from which progress was expected
+    private @Nullable Lsn shippedFrom; // the LSN from which the log was last sent on this stream
     private long shippedAt;
 
     OutStream(MemberImage member, long number, long now) {
@@ -40,7 +40,7 @@ final class OutStream {
         answeredAt = now;
     }
 
-    /** A new stream, which voids the one before. What the member acknowledged stays true: it is on its disk, reconciled. */
+    /** Starts a new stream, which invalidates the previous one. Earlier acknowledgements stay valid, because those entries are reconciled and on the member's disk. */
     void greet(long number, long now) {
         this.number = number;
         phase = Phase.GREETED;
@@ -75,7 +75,7 @@ final class OutStream {
         return keep;
     }
 
-    /** The entry that the member says it waits for. */
+    /** Returns the LSN that the member expects next. */
     Lsn next() {
         return next;
     }
@@ -96,12 +96,12 @@ final class OutStream {
         return movedAt;
     }
 
-    /** After files, too: what is acknowledged from now on is of the copy that the member has reported. */
+    /** Accepts the member's report, also after a snapshot. Later acknowledgements refer to the reported log. */
     void accept(Lsn keep, long now) {
         phase = Phase.GREETED;
         accepted = true;
         this.keep = keep;
-        // Never more than the member itself says it has.
+        // The durable LSN never exceeds what the member has reported.
         durable = EpochHistory.earlier(durable, keep);
         heard(now);
     }
@@ -112,7 +112,7 @@ final class OutStream {
         heard(now);
     }
 
-    /** Nobody listens there: whoever took files does so no more, and is greeted anew like one who has not answered. */
+    /** Records a refused connection. A snapshot transfer cannot still be running, so the stream is restarted like an unresponsive one. */
     void refused(long now) {
         refused = true;
         if (phase != Phase.TAKING_FILES) return;
@@ -130,12 +130,16 @@ final class OutStream {
         phase = Phase.RUNNING;
     }
 
-    /** Nothing was outstanding until now: from here on progress is due. */
+    /** Starts the progress timeout for a member that had no outstanding entries until now. */
     void due(long now) {
         movedAt = now;
     }
 
-    /** @return whether the log from there on is to be sent; false: that was done less than {@code retryNanos} ago */
+    /**
+     * Records an attempt to send the log from the given LSN.
+     *
+     * @return false if the log was already sent from that LSN within {@code retryNanos}, and should not be sent again
+     */
     boolean ships(Lsn from, long now, long retryNanos) {
         if (from.equals(shippedFrom) && now - shippedAt < retryNanos) return false;
         shippedFrom = from;
@@ -153,7 +157,7 @@ final class OutStream {
         return refused;
     }
 
-    /** @return whether the member has more on disk than before */
+    /** Records an acknowledgement, and returns whether the member's durable LSN advanced. */
     boolean acknowledged(Lsn upTo, Lsn following, int received, long now) {
         heard(now);
         boolean more = upTo.compareTo(durable) > 0;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The streams of a primary, one to each other member that the metadata has met. Owned by one {@link Primary}. */
+/** The primary's replication streams, one for each other member that is bound to a node id. Owned by one {@link Primary}. */
 final class OutStreams {
 
     private final ReplicationSettings settings;
@@ -33,12 +33,12 @@ final class OutStreams {
         return byMember.values();
     }
 
-    /** By address and node id: another node at the address is another member (rule 6). */
+    /** Returns the member's stream, or null. A different node id at the same address is a different member (rule 6). */
     @Nullable OutStream to(MemberImage member) {
         return byMember.get(member);
     }
 
-    /** Greets who is new, and ends what leads to members that are none any more. */
+    /** Starts streams to new members, and stops the streams of members that have left the group. */
     void follow(ShardGroupImage group, long now, Effects out) {
         var others = new LinkedHashSet<>(group.members());
         others.remove(self);
@@ -56,7 +56,11 @@ final class OutStreams {
         }
     }
 
-    /** Up to where all of these have the log on disk. @param own the primary's own part of it */
+    /**
+     * Returns the highest LSN that is durable on all the given members.
+     *
+     * @param own the primary's own durable LSN
+     */
     Lsn everywhere(Set<MemberImage> counted, Lsn own) {
         Lsn everywhere = own;
         for (MemberImage member : counted) {
@@ -74,11 +78,10 @@ final class OutStreams {
     }
 
     /**
-     * Greets anew who is silent, or waits for an entry that the log let go of: its report then shows that it needs files. Sends again what did
-     * not come through.
+     * Sends heartbeats, and resends entries on stalled streams. Restarts a stream if its member is unresponsive or needs an entry that was trimmed. In the second case, the member's report shows that it needs a snapshot.
      *
-     * @param beat  whether a sign of life is due
-     * @param first entry that the log still has
+     * @param beat whether a heartbeat is due
+     * @param first the first LSN that the log retains
      */
     void keepUp(boolean beat, Lsn committed, Lsn first, Lsn end, long now, Effects out) {
         for (OutStream stream : all()) {
@@ -90,7 +93,7 @@ final class OutStreams {
         }
     }
 
-    /** The log from there on; not the same part twice within the time for a retry, however often it is asked for. */
+    /** Sends the log from the given LSN, at most once per retry interval for the same LSN. */
     void ship(OutStream stream, Lsn from, long now, Effects out) {
         if (stream.ships(from, now, settings.retry().toNanos())) out.add(new Effect.Ship(stream.member(), fence, stream.number(), from));
     }
@@ -99,7 +102,7 @@ final class OutStreams {
         for (OutStream stream : all()) out.add(new Effect.StopShipping(stream.member()));
     }
 
-    /** A running stream is given more time: a new one drops what it has of a large entry. */
+    /** Returns whether the stream has timed out. A running stream has a longer timeout, because a restart discards a partly received entry. */
     private boolean isSilent(OutStream stream, long now) {
         long silence = now - stream.heardAt();
         return switch (stream.phase()) {

@@ -1,9 +1,9 @@
 package io.lynse.shard.replication;
 
-/** What applying an entry came to, a refusal included. The protocol remembers it by write id and never looks inside. */
+/** The result of applying an entry, which may be a rejection. The protocol caches it by write id and treats it as opaque. */
 public interface Outcome {
 
-    /** Whether a repeat of the request is answered with it; if not, the request is as if it had never come. */
+    /** Returns whether a retry of the request receives this result. If not, the retry is treated as a new request. */
     default boolean isRemembered() {
         return true;
     }

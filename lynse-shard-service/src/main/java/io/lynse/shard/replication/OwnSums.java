@@ -4,7 +4,7 @@ import io.lynse.model.Lsn;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The last checksums of this member's own state, and since when it is known that its files are what was written. Owned by one {@link MemberCore}. */
+/** The most recent checksums of this member's state, and the LSN at which its files were last verified. Owned by one {@link MemberCore}. */
 final class OwnSums {
 
     private static final int REMEMBERED = 4;
@@ -18,12 +18,12 @@ final class OwnSums {
         if (byLsn.size() > REMEMBERED) byLsn.pollFirstEntry();
     }
 
-    /** @return null: not known any more, or not yet */
+    /** Returns the checksum at the LSN, or null if it is not computed yet or was evicted. */
     @Nullable Checksum at(Lsn lsn) {
         return byLsn.get(lsn);
     }
 
-    /** Another member's checksum at that LSN is another one: has this copy what was written? Asked once for each. */
+    /** Requests a verification of the local files because another member's checksum differs. Does so at most once per LSN. */
     void verify(Lsn lsn, Effects out) {
         if (verifying.compareTo(lsn) >= 0) return;
         verifying = lsn;
@@ -34,12 +34,12 @@ final class OwnSums {
         soundAt = EpochHistory.later(soundAt, lsn);
     }
 
-    /** Whether everything was read again since the state at that LSN, and is what was written. */
+    /** Returns whether the local files were found intact after the checksum at this LSN was computed. */
     boolean isSound(Lsn lsn) {
         return soundAt.compareTo(lsn) >= 0;
     }
 
-    /** Another copy is here now. */
+    /** Resets this state after the local data was replaced. */
     void clear() {
         byLsn.clear();
         soundAt = Lsn.NONE;

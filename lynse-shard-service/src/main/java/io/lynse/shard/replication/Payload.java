@@ -1,4 +1,4 @@
 package io.lynse.shard.replication;
 
-/** Content of an entry, or of one frame of it. The protocol passes it on and never looks inside. */
+/** The content of an entry, or of one of its frames. The protocol treats it as opaque. */
 public interface Payload {}

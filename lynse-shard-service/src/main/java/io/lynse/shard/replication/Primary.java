@@ -19,8 +19,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member while it leads one epoch. Takes its whole log as that of the epoch; its in-doubt tail is committed when all whom it
- * waits for have it. Owned by one {@link MemberCore}.
+ * A member's role as the primary of one epoch. The primary inherits its whole log, including entries that it does not know to be committed. Those entries are committed once the whole in-sync set has them.
+ * <p>Owned by one {@link MemberCore}.
  */
 final class Primary {
 
@@ -50,7 +50,9 @@ final class Primary {
     private boolean outvoted;
 
     /**
-     * @param promotion the group as the view of the promotion shows it
+     * Starts the epoch.
+     *
+     * @param promotion the group as described by the view that promoted this member
      */
     Primary(
             ReplicationSettings settings, Durability durability, MemberImage self, ShardGroupImage promotion, MemberLog log, OwnSums sums, long now, Effects out) {
@@ -85,37 +87,37 @@ final class Primary {
         return proposals.set();
     }
 
-    /** Whether none of its replicas could lead after it, and one may soon: it waits for nobody but itself. */
+    /** Returns whether the group has synchronous replicas but none is in sync, so that none could replace this primary yet. */
     boolean isAlone() {
         return mirrors && set().counted().size() == 1 && !streams.all().isEmpty();
     }
 
-    /** Which members have other rows where nobody can tell whose are right; null: none. */
+    /** Returns the members whose rows differ without a majority to decide, or null if there are none. */
     @Nullable Divergence divergence() {
         return copies.divergence();
     }
 
-    /** The last entry at which all members had the same rows; {@link Lsn#NONE}: none of this epoch. */
+    /** Returns the last LSN at which all members had the same rows, or {@link Lsn#NONE} if they have not agreed in this epoch. */
     Lsn agreed() {
         return comparisons.agreed();
     }
 
-    /** Whether most witnesses have another state than this member. */
+    /** Returns whether a majority of the voters has a different checksum than this primary. */
     boolean isOutvoted() {
         return outvoted;
     }
 
-    /** Who has applied what this member lacks, and may lead now; null: nobody. */
+    /** Returns the member that has applied entries that this primary lacks and is ready to be promoted, or null if there is none. */
     @Nullable MemberImage successor() {
         return copies.successor();
     }
 
-    /** Its own copy is known to be wrong somewhere. */
+    /** Records that the primary's own data is corrupt. */
     void damaged() {
         copies.damaged();
     }
 
-    /** What the state with that checksum entry sums up to is known here: the others are asked. */
+    /** Starts a comparison with the replicas after the local checksum at this LSN has been computed. */
     void summed(Lsn lsn, long now, Effects out) {
         if (!copies.isDamaged()) comparisons.begin(lsn, streams.all(), now, out);
     }
@@ -124,17 +126,17 @@ final class Primary {
         outvoted |= comparisons.verified(streams.all(), out);
     }
 
-    /** Whether it serves a default read at once: everything acknowledged, by its predecessors too, is applied here. */
+    /** Returns whether default reads can be served immediately, because all acknowledged writes, including those of earlier epochs, are applied. */
     boolean servesReads() {
         return log.applied().compareTo(inherited) >= 0;
     }
 
-    /** Whether everything appended is committed and nothing more is taken: a switchover loses nobody's time now. */
+    /** Returns whether all entries are committed and new writes are rejected, so that a switchover leaves no write waiting. */
     boolean handedOver() {
         return handingOver && committed.equals(log.last());
     }
 
-    /** Refuses new writes for a while: a switchover that never comes must not keep the group from writing. */
+    /** Starts or cancels a switchover. Writes are rejected for a limited time, so that a promotion that never arrives cannot block the group. */
     void handOver(boolean begin, long now) {
         handingOver = begin;
         handOverUntil = now + settings.handOverTimeout().toNanos();
@@ -158,13 +160,13 @@ final class Primary {
             out.add(new Effect.Append(entry, fence.epoch(), id, write.payload(), write.frames()));
             out.add(new Effect.Force(entry));
         }
-        // A retry that is found in the log is answered when its entry is, not before (rule 9).
+        // A retry that is found in the log gets its reply only after its entry is committed and applied (rule 9).
         writes.add(entry, write.request(), write.deadlineNanos());
     }
 
     void read(Event.Read read, long now, Effects out) {
         if (read.consistency() == Event.Consistency.STRONG) reads.addStrong(read, set(), streams.all(), self, now, out);
-        else reads.add(read); // everything acknowledged is applied here
+        else reads.add(read); // every acknowledged write is applied on the primary
         reads.settle(set(), self, log.applied(), out);
     }
 
@@ -180,7 +182,7 @@ final class Primary {
     void received(MemberImage from, ReplicationMessage message, long now, Effects out) {
         OutStream stream = streams.to(from);
         if (stream == null) {
-            // Perhaps a wiped disk that the metadata has met already.
+            // The sender may be a wiped node whose new id the metadata has already bound.
             if (message instanceof Report || message instanceof Damaged) proposals.wantToRead();
             return;
         }
@@ -196,7 +198,7 @@ final class Primary {
             }
             case AskToRead(_, long number, long round) when number == stream.number() -> {
                 stream.heard(now);
-                // A member outside the set may lack what was acknowledged a moment ago; so may this primary, before its inherited log is committed.
+                // A member outside the in-sync set may lack acknowledged writes. Until the inherited log is committed, the committed LSN may not cover them either.
                 boolean doubted = comparisons.doubts(from);
                 if (!doubted && proposals.counts(from) && committed.compareTo(inherited) >= 0) out.send(from, new MayRead(fence, number, round, committed));
             }
@@ -209,11 +211,11 @@ final class Primary {
                 stream.heard(now);
                 outvoted |= comparisons.said(from, compared, streams.all(), out);
             }
-            default -> {} // late, doubled, or of another stream
+            default -> {} // late, duplicate, or from another stream
         }
     }
 
-    /** Nobody listens at the member's address: no reason to wait for the time-out. */
+    /** Handles a refused connection. The member's process is down, so the primary does not wait for the replication timeout. */
     void connectionRefused(MemberImage member, long now, Effects out) {
         OutStream stream = streams.to(member);
         if (stream == null) return;
@@ -223,17 +225,17 @@ final class Primary {
         if (proposals.counts(member)) proposals.leaveOut(member, now, out);
     }
 
-    /** The metadata as of now: an answer to a proposal, or a read. Its epoch is this one. */
+    /** Handles the current state of the group, returned by a proposal or a metadata read. The group is in this primary's epoch. */
     void learn(ShardGroupImage read, long now, Effects out) {
         if (!proposals.learn(read)) return;
         streams.follow(read, now, out);
-        copies.makeWay(now, out); // first: nothing is committed without the better copy
+        copies.makeWay(now, out); // must run first, so that nothing is committed without the member that is ahead
         reads.settle(set(), self, log.applied(), out);
         advance(out);
         countIn(now, out);
     }
 
-    /** A view of this epoch shows that version of the group, and how many members a write must reach by now: one that waits may have reached them. */
+    /** Handles a view of this epoch, which carries the group version and the current minimum of in-sync members. A lower minimum may let pending writes commit. */
     void shown(long version, int minActiveMembers, Effects out) {
         proposals.hint(version);
         if (proposals.require(minActiveMembers)) advance(out);
@@ -253,7 +255,7 @@ final class Primary {
         countIn(now, out);
     }
 
-    /** Leads no more. What was appended may be committed by the next primary, or not. */
+    /** Stops acting as the primary. The next primary may or may not commit the pending entries. */
     void stepDown(String reason, Effects out) {
         writes.giveUp(reason, out);
         reads.giveUp(reason, out);
@@ -262,7 +264,7 @@ final class Primary {
 
     private Lsn append(@Nullable WriteId id, long now) {
         for (OutStream stream : streams.all()) {
-            // Whoever had everything owes progress from now on.
+            // The progress timeout starts now for each member that had the whole log.
             if (stream.durable().equals(log.last())) stream.due(now);
         }
         Lsn entry = log.last().next();
@@ -270,7 +272,7 @@ final class Primary {
         return entry;
     }
 
-    /** A checksum entry now and then: an entry as any other, but no client waits for it. Whoever owes a checksum is asked again. */
+    /** Appends a checksum entry when one is due, and repeats unanswered comparison requests. The entry is replicated like any other, but no client waits for it. */
     private void sumUp(long now, Effects out) {
         if (copies.isDamaged()) return;
         comparisons.tick(streams.all(), now, out);
@@ -282,7 +284,7 @@ final class Primary {
     }
 
     private @Nullable LynseError refusal(long now) {
-        if (handingOver || copies.better() != null) return new LynseError.NotPrimary(fence.group(), "it is handing over to another member");
+        if (handingOver || copies.better() != null) return new LynseError.NotPrimary(fence.group(), "the primary is handing over to another member");
         if (!proposals.isLargeEnough()) {
             return new LynseError.Unavailable(
                     "shard group " + fence.group() + " has " + set().counted().size() + " active members, min_active_members is " + proposals.minActiveMembers(),
@@ -291,18 +293,18 @@ final class Primary {
         MemberImage awaited = proposals.mayShrink() ? null : away(now);
         if (awaited != null) {
             return new LynseError.Unavailable(
-                    "shard group " + fence.group() + " waits for " + awaited + ", and may not go on without it: min_active_members is " + proposals.minActiveMembers(),
+                    "shard group " + fence.group() + " is waiting for " + awaited + " and cannot continue without it: min_active_members is " + proposals.minActiveMembers(),
                     RETRY_AFTER);
         }
         if (log.last().value() - committed.value() >= settings.waitingWritesMax()) {
-            return new LynseError.Overloaded("too many writes wait for the replicas of shard group " + fence.group(), RETRY_AFTER);
+            return new LynseError.Overloaded("too many writes are waiting for the replicas of shard group " + fence.group(), RETRY_AFTER);
         }
         return null;
     }
 
     private void acknowledged(OutStream stream, Ack ack, long now, Effects out) {
         boolean begins = !stream.running();
-        if (begins && stream.phase() == OutStream.Phase.TAKING_FILES) return; // late: that copy is given up
+        if (begins && stream.phase() == OutStream.Phase.TAKING_FILES) return; // a delayed Ack for data that is being replaced
         stream.runs();
         boolean more = stream.acknowledged(ack.durable(), ack.next(), ack.frames(), now);
         if (begins) streams.ship(stream, stream.keep().next(), now, out);
@@ -310,10 +312,10 @@ final class Primary {
         countIn(now, out);
     }
 
-    /** Commits what everybody whom it waits for has on disk, and applies it. */
+    /** Commits and applies the entries that the whole in-sync set has on disk. */
     private void advance(Effects out) {
         Lsn everywhere = streams.everywhere(set().counted(), log.durable());
-        // Of its own entries it commits none with fewer members than a write must reach. What it inherited is committed all the same: reads wait for it.
+        // Entries of this epoch are not committed below the minimum of in-sync members. The inherited log is exempt, because reads wait for it.
         if (!proposals.isLargeEnough()) everywhere = EpochHistory.earlier(everywhere, inherited);
         everywhere = joining.bound(everywhere);
         if (everywhere.compareTo(committed) <= 0) return;
@@ -323,13 +325,13 @@ final class Primary {
         streams.tell(committed, out);
     }
 
-    /** Level means: has the inherited log and all that is committed (rule 3). Checking, counting in and proposing are one step. */
+    /** Adds a replica to the in-sync set once it has every committed entry and the inherited log (rule 3). The check, the addition and the proposal happen in one step. */
     private void countIn(long now, Effects out) {
         if (!mirrors || set().asked() != null || copies.better() != null) return;
         Lsn level = EpochHistory.later(committed, inherited);
         for (OutStream stream : streams.all()) {
             if (!stream.running() || set().counts(stream.member())) continue;
-            // Who is away while nothing is written owes no entry, and would keep the next read or write waiting all the same.
+            // In an idle group, an unreachable replica lacks no entries, but adding it would delay the next read or write.
             if (stream.isRefused() || owes(stream, now) || now - stream.heardAt() >= settings.replicationTimeout().toNanos()) continue;
             if (stream.durable().compareTo(level) < 0) {
                 joining.consider(stream, now);
@@ -338,11 +340,11 @@ final class Primary {
             joining.counted(stream);
             stream.due(now);
             proposals.countIn(stream.member(), now, out);
-            return; // one at a time: the next needs the version after this one
+            return; // one change at a time, because each proposal needs the version that the previous one produces
         }
     }
 
-    /** Whom it should stop waiting for: who owes entries, or its word for a read, and has made no progress for too long. */
+    /** Returns an in-sync member to remove, or null. Such a member has timed out on an entry or a read confirmation, or has stopped responding. */
     private @Nullable MemberImage slow(long now) {
         if (!mirrors) return null;
         for (MemberImage member : set().counted()) {
@@ -355,7 +357,7 @@ final class Primary {
         return null;
     }
 
-    /** Whom a write would wait for: who is slow, or went while nothing was written and owes nothing yet. */
+    /** Returns an in-sync member that would block a new write, or null. Such a member is lagging, or became unreachable while the group was idle. */
     private @Nullable MemberImage away(long now) {
         for (MemberImage member : set().counted()) {
             OutStream stream = streams.to(member);
@@ -365,13 +367,13 @@ final class Primary {
         return slow(now);
     }
 
-    /** However long writes may wait for a replica: whoever reads has less time than that. */
+    /** Returns the timeout for read confirmations. It is capped at the default replication timeout, because reads have short deadlines. */
     private Duration readPatience() {
         Duration usual = ReplicationSettings.DEFAULT.replicationTimeout();
         return settings.replicationTimeout().compareTo(usual) < 0 ? settings.replicationTimeout() : usual;
     }
 
-    /** Whether the member lacks entries and has made no progress for too long. */
+    /** Returns whether the member lacks entries and has made no progress within the replication timeout. */
     private boolean owes(OutStream stream, long now) {
         return !stream.durable().equals(log.last()) && now - stream.movedAt() >= settings.replicationTimeout().toNanos();
     }

@@ -12,19 +12,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads that wait at a primary. None is answered before the inherited log is applied: what its predecessors acknowledged may sit
- * in that tail. One of strong consistency also waits until all whom the primary waits for have confirmed, after the read came,
- * that its epoch is the newest they know: a successor would be one of them. Owned by one {@link Primary}.
+ * The pending reads of a primary. No read is served before the inherited log is applied, because that log may contain writes that an earlier primary acknowledged.
+ * <p>A strong read also waits until every in-sync member has confirmed, after the read arrived, that it knows no higher epoch. Any new primary would be one of those members. Owned by one {@link Primary}.
  */
 final class PrimaryReads {
 
-    /** @param round that must be confirmed, first asked for at {@code since}; 0: none */
+    /**
+     * A pending read.
+     *
+     * @param round the round that must be confirmed, or 0 if the read needs no confirmation
+     * @param since when that round was first requested
+     */
     private record Waiting(long request, long deadlineNanos, long round, long since) {}
 
     private final Fence fence;
     private final Lsn inherited;
     private final List<Waiting> waiting = new ArrayList<>();
-    private final Map<MemberImage, Long> confirmed = new HashMap<>(); // the last round of each
+    private final Map<MemberImage, Long> confirmed = new HashMap<>(); // the last round that each member has confirmed
     private long round;
 
     PrimaryReads(Fence fence, Lsn inherited) {
@@ -45,7 +49,7 @@ final class PrimaryReads {
         confirmed.merge(member, upTo, Math::max);
     }
 
-    /** Whether a read has waited for that member's word for so long. */
+    /** Returns whether a read has waited at least the given time for this member's confirmation. */
     boolean hasWaitedFor(MemberImage member, Duration time, long now) {
         long heard = confirmed.getOrDefault(member, 0L);
         return waiting.stream().anyMatch(read -> read.round > heard && now - read.since >= time.toNanos());

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a primary waits for, and what it asks of the metadata about that (rules 2 and 10). Begins with the set of the view of its
- * own promotion. Owned by one {@link Primary}.
+ * Tracks the primary's in-sync set and proposes changes to the metadata (rules 2 and 10). The initial set comes from the view that promoted the primary.
+ * <p>Owned by one {@link Primary}.
  */
 final class Proposals {
 
@@ -22,12 +22,12 @@ final class Proposals {
     private final ShardGroupId group;
     private final Epoch epoch;
 
-    private int minActiveMembers; // as the newest view has it
+    private int minActiveMembers; // from the latest view
     private ActiveSet set;
     private Lsn floor = Lsn.NONE; // sent with every MarkStale
     private long askedAt;
-    private boolean wantsToRead; // the metadata's set may be another one, though nothing was proposed
-    private long hinted; // the highest version that a view showed: a read that was under way may still answer with the one before
+    private boolean wantsToRead; // the metadata's in-sync set may differ even though nothing was proposed
+    private long hinted; // the highest version in any view; a read in flight may still return an older one
 
     Proposals(ReplicationSettings settings, Durability durability, MemberImage self, ShardGroupImage promotion) {
         this.settings = settings;
@@ -51,7 +51,7 @@ final class Proposals {
         return minActiveMembers;
     }
 
-    /** A write must reach so many from now on. @return whether that is another number */
+    /** Sets the minimum number of in-sync members, and returns whether it changed. */
     boolean require(int members) {
         boolean isNews = members != minActiveMembers;
         minActiveMembers = members;
@@ -62,41 +62,45 @@ final class Proposals {
         return set.counts(member);
     }
 
-    /** Whether there are as many as a write must reach. */
+    /** Returns whether the in-sync set has at least the minimum number of members. */
     boolean isLargeEnough() {
         return set.counted().size() >= minActiveMembers;
     }
 
-    /** Whether one may be left out because it is slow. */
+    /** Returns whether a member can be removed without going below the minimum. */
     boolean mayShrink() {
         return set.counted().size() > minActiveMembers;
     }
 
-    /** A level replica is counted from now on, and proposed, in one step (rule 3). The caller has checked that it is level. */
+    /** Adds a replica to the in-sync set and proposes the change, in one step (rule 3). The caller has checked that the replica is caught up. */
     void countIn(MemberImage member, long now, Effects out) {
         ask(new ActiveSet.Change(member, true), now, out);
     }
 
-    /** Asks to wait no longer for a member that is too slow; goes on waiting until that is known to be accepted. */
+    /** Proposes to remove a lagging member, if the minimum allows it. Commits wait for the member until the proposal is known to be accepted. */
     void leaveOut(MemberImage slow, long now, Effects out) {
         if (mayShrink()) ask(new ActiveSet.Change(slow, false), now, out);
     }
 
-    /** Asks to wait no longer for a member whose copy must be replaced: keeping it would not make the minimum, as it can acknowledge nothing. */
+    /** Proposes to remove a member that needs a rebuild, even below the minimum. The member can acknowledge nothing, so keeping it would not help. */
     void giveUpCopy(MemberImage member, long now, Effects out) {
         ask(new ActiveSet.Change(member, false), now, out);
     }
 
-    /** @return whether the metadata is newer than what was known; that settles every proposal made before */
+    /**
+     * Updates the in-sync set from the metadata.
+     *
+     * @return whether the group version is higher than the known one, which resolves all earlier proposals
+     */
     boolean learn(ShardGroupImage read) {
         wantsToRead = false;
-        // What was proposed on this version may still be accepted: it stays unsettled.
+        // A proposal for this version may still be accepted, so it stays pending.
         if (read.version() <= set.version()) return false;
         set = mirrors ? set.learning(read) : new ActiveSet(set.counted(), read.version(), null);
         return true;
     }
 
-    /** A view of this epoch shows a version of the group: if it is newer, ask the metadata itself (rule 10). */
+    /** Records the group version from a view of this epoch. A newer version triggers a metadata read, because a view never replaces the in-sync set (rule 10). */
     void hint(long version) {
         hinted = Math.max(hinted, version);
     }
@@ -105,11 +109,15 @@ final class Proposals {
         wantsToRead = true;
     }
 
-    /** @param slow whom to leave out, if anybody */
+    /**
+     * Sends the proposal or metadata read that is due, at most once per retry interval.
+     *
+     * @param slow a lagging member to remove, or null
+     */
     void tick(@Nullable MemberImage slow, long now, Effects out) {
         if (now - askedAt < settings.retry().toNanos()) return;
         if (slow != null && mayShrink()) propose(new ActiveSet.Change(slow, false), now, out);
-        else if (set.asked() != null) propose(set.asked(), now, out); // its outcome is unknown: only a higher version settles it
+        else if (set.asked() != null) propose(set.asked(), now, out); // the outcome is unknown, and only a higher version resolves it
         else if (wantsToRead || hinted > set.version()) {
             askedAt = now;
             out.add(new Effect.ReadGroup());
@@ -123,11 +131,11 @@ final class Proposals {
 
     private void propose(ActiveSet.Change change, long now, Effects out) {
         askedAt = now;
-        boolean isNews = !change.equals(set.asked()); // while the metadata cannot decide the same is asked again and again
+        boolean isNews = !change.equals(set.asked()); // a proposal is repeated while the metadata is unavailable, but logged only once
         set = set.asking(change);
         out.add(new Effect.Propose(change.active()
                 ? new Command.MarkActive(group, change.member(), epoch, set.version())
                 : new Command.MarkStale(group, change.member(), epoch, set.version(), floor)));
-        if (isNews) out.add(new Effect.Note(change.active() ? "replica is level, asks to mark it active" : "asks to mark a replica stale", change.member()));
+        if (isNews) out.add(new Effect.Note(change.active() ? "replica has caught up; proposing to mark it active" : "proposing to mark a replica stale", change.member()));
     }
 }

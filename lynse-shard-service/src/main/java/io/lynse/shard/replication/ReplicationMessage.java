@@ -7,83 +7,95 @@ import io.lynse.shard.membership.Fence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members of a group say to each other. Every message may be late, doubled or lost: it names the group, the epoch and
- * the stream it belongs to, and whoever is elsewhere ignores it or answers {@link Fenced}.
- *
- * <p>A stream runs from one primary to one member: {@code Hello}, {@code Report}, {@code Accept} (the only cut, rule 5), then
- * {@code Frame} and {@code Commit} one way and {@code Ack} the other.
+ * The messages between the members of a shard group. Any message may be delayed, duplicated or lost. Each one identifies its group, epoch and stream. A receiver in another epoch or stream ignores the message or responds with {@link Fenced}.
+ * <p>A stream connects the primary to one member. It starts with {@code Hello}, {@code Report} and {@code Accept}, which is its only truncation (rule 5). The primary then sends {@code Frame} and {@code Commit}, and the follower sends {@code Ack}.
  */
 public sealed interface ReplicationMessage {
 
-    /** The group it is about, and the epoch that the sender is in. */
+    /** Returns the group and the sender's epoch. */
     Fence fence();
 
     default Epoch epoch() {
         return fence().epoch();
     }
 
-    /** The primary of that epoch begins stream number {@code stream}, which voids all before it. @param to whom it believes to speak to */
+    /**
+     * The primary starts a stream, which invalidates all earlier streams.
+     *
+     * @param to the member that the primary expects at this address
+     */
     record Hello(Fence fence, long stream, MemberImage to) implements ReplicationMessage {}
 
-    /** What the follower's log is. Its seen epoch is on disk. @param applied or about to be: can never be cut */
+    /**
+     * The follower describes its log. It has persisted the stream's epoch before sending this message.
+     *
+     * @param applied the highest LSN that is applied or submitted for applying; entries up to it cannot be truncated
+     */
     record Report(Fence fence, long stream, EpochHistory history, Lsn applied) implements ReplicationMessage {}
 
     /**
-     * The follower keeps its log up to {@code keep} and goes on from there.
+     * The follower must truncate its log after {@code keep}. Replication continues from there.
      *
      * @param inherited the end of the primary's log when its epoch began
      */
     record Accept(Fence fence, long stream, Lsn keep, Lsn inherited) implements ReplicationMessage {}
 
-    /** The log does not reach back far enough, or the follower applied what the primary never had: it takes files instead. */
+    /** The follower must fetch a snapshot, because the primary's log lacks entries that the follower needs, or the follower's data is unusable. */
     record TakeFiles(Fence fence, long stream) implements ReplicationMessage {}
 
     /**
-     * Part of an entry.
+     * A part of a log entry.
      *
-     * @param entryEpoch under which the entry was first appended
-     * @param index      of the frame in its entry, from 0
-     * @param last       whether the entry is complete with it
-     * @param committed  as {@link Commit}
+     * @param entryEpoch the epoch in which the entry was first appended
+     * @param index the position of the frame in its entry, from 0
+     * @param last whether this frame completes the entry
+     * @param committed the primary's committed LSN, as in {@link Commit}
      */
     record Frame(
             Fence fence, long stream, Lsn lsn, Epoch entryEpoch, int index, boolean last, @Nullable WriteId writeId, Payload payload, Lsn committed)
             implements ReplicationMessage {}
 
-    /** The next frame that came was not the next: go back to that entry. */
+    /** The follower received a frame out of order. The primary must resend from entry {@code next}. */
     record Gap(Fence fence, long stream, Lsn next) implements ReplicationMessage {}
 
-    /** A sign of life, and how far the log is committed. */
+    /** The primary's heartbeat, with its committed LSN. */
     record Commit(Fence fence, long stream, Lsn committed) implements ReplicationMessage {}
 
     /**
-     * @param durable the log is on disk up to here, reconciled in this epoch
-     * @param next    entry that is being received, and how many of its frames are here: progress inside a large one
+     * The follower acknowledges entries.
+     *
+     * @param durable the highest LSN that is on the follower's disk and reconciled in this epoch
+     * @param next the entry that the follower is receiving
+     * @param frames the frames of that entry received so far, which shows progress within a large entry
      */
     record Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames) implements ReplicationMessage {}
 
-    /** The follower's copy is damaged or given up: instead of a report, or at any time after it. Nothing that it acknowledged counts any more. */
+    /** The follower's data is corrupt or marked for rebuild. Sent instead of a report, or at any time after it. The follower's earlier acknowledgements are no longer valid. */
     record Damaged(Fence fence, long stream) implements ReplicationMessage {}
 
-    /** What the primary's state at that LSN sums up to. Asked again until the follower has said its last word. */
+    /** The primary's checksum at an LSN. The primary repeats this request until the follower has sent its final response. */
     record Compare(Fence fence, long stream, Lsn lsn, Checksum sum) implements ReplicationMessage {}
 
-    /** What the follower's own state at that LSN sums up to. @param sound whether it has read everything again since, and found it as it was written */
+    /**
+     * The follower's checksum at an LSN.
+     *
+     * @param sound whether the follower has verified its files since, and found them intact
+     */
     record Compared(Fence fence, long stream, Lsn lsn, Checksum sum, boolean sound) implements ReplicationMessage {}
 
-    /** Most witnesses of that LSN have another state than the follower: it gives its copy up. */
+    /** A majority of the voters has a different checksum at this LSN. The follower must mark its data for rebuild. */
     record Outvoted(Fence fence, long stream, Lsn lsn) implements ReplicationMessage {}
 
-    /** The receiver's answer to an epoch that is over. */
+    /** The response to a message from an old epoch. It carries the highest epoch that the responder has seen. */
     record Fenced(Fence fence) implements ReplicationMessage {}
 
-    /** A follower asks for one confirmation on behalf of all reads that wait there. */
+    /** The follower requests one confirmation for all its pending reads. */
     record AskToRead(Fence fence, long stream, long round) implements ReplicationMessage {}
 
-    /** The follower is in the primary's set, and everything up to {@code committed} may be seen. */
+    /** The primary confirms that the follower is in the in-sync set, and may serve reads once it has applied {@code committed}. */
     record MayRead(Fence fence, long stream, long round, Lsn committed) implements ReplicationMessage {}
 
-    /** A primary asks whether its epoch still is the newest, for reads of strong consistency. */
+    /** The primary asks whether its epoch is still the highest, in order to serve strong reads. */
     record StillPrimary(Fence fence, long stream, long round) implements ReplicationMessage {}
 
     record Confirmed(Fence fence, long stream, long round) implements ReplicationMessage {}

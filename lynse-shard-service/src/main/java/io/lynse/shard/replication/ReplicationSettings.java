@@ -3,15 +3,17 @@ package io.lynse.shard.replication;
 import java.time.Duration;
 
 /**
- * @param replicationTimeout  without progress for that long, with entries to take, a member is reported as stale
- * @param heartbeat           between two signs of life of a primary to each of its members
- * @param retry               before an unanswered proposal, report or read is made again
- * @param filesTimeout        a member that takes files and was not heard of for that long is greeted anew; it says so four times as often
- * @param handOverTimeout     a primary that was asked to hand over takes writes again after that
- * @param checksumInterval    between two checksum entries of a primary
- * @param waitingWritesMax    entries that are appended and not committed; beyond that, writes are refused
- * @param rememberedLsns      results of write ids are remembered over so many entries
- * @param applyLagMax         entries by which a follower's applying may stay behind what it acknowledges, so that a promotion is short
+ * Timeouts and limits of the replication protocol.
+ *
+ * @param replicationTimeout how long a member that lacks entries may make no progress before it is marked stale
+ * @param heartbeat the interval between the primary's heartbeats to each member
+ * @param retry the delay before an unanswered proposal, report or read is repeated
+ * @param filesTimeout how long a member that is fetching a snapshot may be unresponsive before its stream is restarted; the member reports four times per timeout
+ * @param handOverTimeout how long a primary rejects writes for a switchover before it accepts them again
+ * @param checksumInterval the interval between the primary's checksum entries
+ * @param waitingWritesMax the maximum number of uncommitted entries; further writes are rejected
+ * @param rememberedLsns the number of entries for which the result of a write id is cached
+ * @param applyLagMax the maximum number of entries that a follower may acknowledge beyond its applied LSN, which keeps promotions short
  */
 public record ReplicationSettings(
         Duration replicationTimeout,

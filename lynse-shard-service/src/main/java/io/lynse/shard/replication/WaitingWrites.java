@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Clients that wait for an entry to be applied. Owned by one {@link Primary}. */
+/** The client writes that are waiting for their entry to be applied. Owned by one {@link Primary}. */
 final class WaitingWrites {
 
     private record Waiter(long request, long deadlineNanos) {}
@@ -21,7 +21,7 @@ final class WaitingWrites {
         if (waiters != null) waiters.forEach(waiter -> out.reply(waiter.request, new Answer.Written(entry, outcome)));
     }
 
-    /** Those whose time is over learn that nothing is known. */
+    /** Replies with an unknown outcome to each write whose deadline has passed. */
     void expire(long now, Effects out) {
         byEntry.values().forEach(waiters -> waiters.removeIf(waiter -> {
             if (waiter.deadlineNanos - now > 0) return false;

@@ -1,6 +1,6 @@
 package io.lynse.shard.replication;
 
-/** Names one request to one group in every retry of it: 16 bytes. */
+/** A 16-byte id that identifies one request to one shard group across all its retries. */
 public record WriteId(long high, long low) {
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * The replication protocol of one member of a shard group, without threads, clocks, sockets or files: events in, effects out.
- * Its rules are those of DESIGN 4 to 6 and of the model-checked specification, by number; docs/replication.md leads from rule to code to test.
+ * The replication protocol of one shard group member, as a pure state machine that turns events into effects. It uses no threads, clocks, sockets or files.
+ * <p>Comments cite the numbered rules of docs/internals/replication-model.md. docs/replication.md maps each rule to its code and test.
  */
 @NullMarked
 package io.lynse.shard.replication;

@@ -10,21 +10,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a member does for {@code Effect.FetchFiles} and {@code Effect.InstallFiles}: one fetch at a time, on a thread of its own, each for a stream.
- * A new one ends the one before, and goes on with what that has brought. Safe for use by several threads.
- */
+/** Executes {@code Effect.FetchFiles} and {@code Effect.InstallFiles}: fetches and installs a snapshot to rebuild this member. One fetch runs at a time, on its own thread, and belongs to one replication stream. A new fetch cancels the previous one and reuses the data that it staged. This class is thread-safe. */
 public final class CatchUp implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
-    /** For which the giver is told that an installed copy needs the log behind it. Not all become level: where writes wait for no replica, none does. */
+    /** How long the lease is renewed after a fetch, so that the source retains the log after the snapshot. The limit is needed because some replicas never become in sync, such as asynchronous ones. */
     private static final Duration TAKING_LOG_MAX = Duration.ofHours(1);
 
     private final NodeCopy storage;
     private final Duration keepEvery;
-    private volatile @Nullable Running running; // changes with the lock
-    private @Nullable Running installed; // its checkpoint is still held
+    private volatile @Nullable Running running; // written only while holding the lock
+    private @Nullable Running installed; // its snapshot lease is still held
 
     private final class Running {
         private final long stream;
@@ -47,7 +44,7 @@ public final class CatchUp implements AutoCloseable {
                 CopyContents contents = fetch.run();
                 if (contents == null) return;
                 fetched = true;
-                log.atInfo().addKeyValue("lsn", contents.applied()).addKeyValue("bytes", copy.bytesTotal()).log("files of another member fetched");
+                log.atInfo().addKeyValue("lsn", contents.applied()).addKeyValue("bytes", copy.bytesTotal()).log("snapshot fetched and verified");
                 whenFetched.accept(contents);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
@@ -56,10 +53,7 @@ public final class CatchUp implements AutoCloseable {
             }
         }
 
-        /**
-         * Also while what came is verified, and while this member gets from the log what came since: under steady writes that is more than the giver keeps
-         * for a follower, and all would begin anew.
-         */
+        /** Renews the lease, including while the snapshot is verified and while this member replays the log after it. Under steady writes that log exceeds what the source retains for a follower, and the rebuild would have to start over. */
         private void keep() {
             try {
                 Deadline end = null;
@@ -81,8 +75,8 @@ public final class CatchUp implements AutoCloseable {
         private void end() {
             keeping.interrupt();
             fetch.cancel();
-            thread.interrupt(); // a call may wait for the giver
-            joinWhateverHurries(); // two must never write into the same folder
+            thread.interrupt(); // a call may be blocked on the source
+            joinWhateverHurries(); // two fetches must never write to the same directory
             copy.close();
         }
 
@@ -105,19 +99,18 @@ public final class CatchUp implements AutoCloseable {
     }
 
     /**
-     * Begins to fetch a checkpoint, in place of any other that is on its way. Waits for that one to end, which is soon.
+     * Starts fetching a snapshot. Cancels any running fetch and waits briefly for it to end.
      *
-     * @param stream      for which it is wanted
-     * @param whenFetched told, on another thread, when it lies aside and was verified; not after a {@link #cancel}. It hands that over, and calls
-     *                    nothing here
+     * @param stream the replication stream that needs the snapshot
+     * @param whenFetched called on another thread when the snapshot is staged and verified, but not after {@link #cancel}; it must only hand the result over, and must not call back into this class
      */
     public synchronized void fetch(Giver giver, long stream, Consumer<CopyContents> whenFetched) {
         cancel();
-        if (installed != null) installed.letGo(); // what it would give again is older than what is wanted now
+        if (installed != null) installed.letGo(); // the leased snapshot is older than the one needed now
         installed = null;
         running = new Running(giver, stream, storage.incoming(), whenFetched);
         running.thread.start();
-        log.atInfo().addKeyValue("stream", stream).log("files of another member are fetched");
+        log.atInfo().addKeyValue("stream", stream).log("fetching a snapshot from another member");
     }
 
     /**
@@ -126,23 +119,20 @@ public final class CatchUp implements AutoCloseable {
      */
     public synchronized void install(long stream) {
         Running now = running;
-        if (now == null || now.stream != stream || !now.fetched) throw new IllegalStateException("nothing was fetched for stream " + stream);
+        if (now == null || now.stream != stream || !now.fetched) throw new IllegalStateException("no snapshot was fetched for stream " + stream);
         running = null;
         installed = now;
         storage.install(now.copy);
     }
 
-    /** No copy is wanted any more: the log goes on by itself, or another stream begins. What came stays aside for a day. */
+    /** Cancels the fetch because the log suffices or another stream has started. The staged data is kept for a day. */
     public synchronized void cancel() {
         Running before = running;
         running = null;
         if (before != null) before.end();
     }
 
-    /**
-     * Nothing of a copy is wanted, now that this member is level. Not before: until the stream runs, the log behind the checkpoint is kept for
-     * this node only because the giver holds that.
-     */
+    /** Releases the lease and deletes the staged data once this member has caught up. Do not call it earlier: until the stream runs, only the lease makes the source retain the log after the snapshot. */
     public synchronized void discard() {
         Running now = running;
         Running held = now == null ? installed : now;

@@ -3,26 +3,26 @@ package io.lynse.shard.snapshot;
 import java.util.Locale;
 
 /**
- * How far a copy by files is.
+ * The progress of a rebuild from a snapshot.
  *
- * @param bytesDone  that lie aside
- * @param bytesTotal of the checkpoint; 0: its list has not come
- * @param trouble    why nothing comes just now, for people; empty: nothing
+ * @param bytesDone the bytes staged so far
+ * @param bytesTotal the size of the snapshot, or 0 if its manifest has not arrived
+ * @param trouble a message for operators on why the transfer is stalled; empty if it is not
  */
 public record CatchUpProgress(Phase phase, long bytesDone, long bytesTotal, String trouble) {
 
     public static final CatchUpProgress NONE = new CatchUpProgress(Phase.NONE, 0, 0, "");
 
     public enum Phase {
-        /** No copy is on its way. */
+        /** No rebuild is in progress. */
         NONE,
         FETCHING,
-        /** All of it is here, and is being read. */
+        /** All files have arrived and are being verified. */
         VERIFYING,
-        /** It waits to be installed, or is. */
+        /** The snapshot is waiting to be installed, or is being installed. */
         FETCHED;
 
-        /** As it travels, and as people read it. */
+        /** Returns the name used on the wire and in status output. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }

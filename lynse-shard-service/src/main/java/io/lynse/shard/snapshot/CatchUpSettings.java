@@ -3,11 +3,11 @@ package io.lynse.shard.snapshot;
 import java.time.Duration;
 
 /**
- * Pace of catch-up by files. The defaults are here and nowhere else.
+ * The settings for rebuilding replicas from snapshots. Defaults are defined only here.
  *
- * @param bytesPerSecond what a node gives to all takers together
- * @param patience       a checkpoint is held for a taker that asks for nothing for so long
- * @param takersMax      checkpoints that a node holds at a time, each for one taker
+ * @param bytesPerSecond the total rate at which a node sends snapshots to all receivers
+ * @param patience how long a snapshot lease lasts without a request from its receiver
+ * @param takersMax the maximum number of concurrent snapshot leases, one per receiver
  */
 public record CatchUpSettings(long bytesPerSecond, Duration patience, int takersMax) {
 
@@ -15,8 +15,8 @@ public record CatchUpSettings(long bytesPerSecond, Duration patience, int takers
 
     public CatchUpSettings {
         if (bytesPerSecond < 1) throw new IllegalArgumentException("bytesPerSecond must be at least 1: " + bytesPerSecond);
-        if (!patience.isPositive()) throw new IllegalArgumentException("patience must be positive: " + patience);
-        if (takersMax < 1) throw new IllegalArgumentException("takersMax must be at least 1: " + takersMax);
+        if (!patience.isPositive()) throw new IllegalArgumentException("leaseTimeout must be positive: " + patience);
+        if (takersMax < 1) throw new IllegalArgumentException("receiversMax must be at least 1: " + takersMax);
     }
 
     public CatchUpSettings withBytesPerSecond(long bytes) {

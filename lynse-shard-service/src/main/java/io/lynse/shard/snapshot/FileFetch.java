@@ -14,14 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Fetches the checkpoint of another member and verifies it, until that is done or it is cancelled. Whatever fails is tried again, from where it
- * was, more and more slowly while nothing comes; what came in damaged comes again; a checkpoint that the giver gave up is replaced by its
- * next one. Whoever wants another giver cancels this and begins anew, and nothing is lost by that.
- */
+/** Fetches and verifies another member's snapshot, until it succeeds or is cancelled. After a failure it resumes where it stopped, with exponential backoff while there is no progress. Corrupt files are fetched again, and an expired lease is replaced by one on a newer snapshot. To switch sources, cancel this fetch and start a new one; staged data is reused. */
 public final class FileFetch {
 
-    /** Bytes of one call: so many are asked for with one deadline. */
+    /** The maximum number of bytes requested in one call, under one deadline. */
     public static final long BYTES_AT_ONCE = 64L << 20;
 
     private static final Logger log = LoggerFactory.getLogger(FileFetch.class);
@@ -33,10 +29,10 @@ public final class FileFetch {
     private volatile boolean cancelled;
     private volatile boolean verifying;
     private volatile String trouble = "";
-    private Giver.@Nullable Held begun; // what lies aside is known to belong to it
+    private Giver.@Nullable Held begun; // the lease whose manifest the staged data was checked against
     private volatile @Nullable String held;
 
-    /** Ends a call. */
+    /** Aborts a running call. */
     private static final class Cancelled extends RuntimeException {}
 
     FileFetch(IncomingCopy copy, Giver giver) {
@@ -44,7 +40,11 @@ public final class FileFetch {
         this.giver = giver;
     }
 
-    /** What lies aside then is verified. @return null: it was cancelled */
+    /**
+     * Runs the fetch until the snapshot is staged and verified.
+     *
+     * @return the snapshot's contents, or null if the fetch was cancelled
+     */
     @Nullable CopyContents run() throws InterruptedException {
         boolean anew = false;
         Duration pause = PAUSE_LEAST;
@@ -60,23 +60,23 @@ public final class FileFetch {
                 begun = null;
                 trouble = String.valueOf(damaged.getMessage());
             } catch (LynseException refused) {
-                // Another checkpoint has most of the same files.
+                // The lease is gone. A newer snapshot shares most of its files.
                 if (refused.error() instanceof LynseError.NotFound) held = null;
                 trouble = String.valueOf(refused.getMessage());
             } catch (Cancelled stopped) {
                 continue;
             } catch (DamagedPiece damaged) {
                 trouble = String.valueOf(damaged.getMessage());
-            } catch (RuntimeException failed) { // of this node's disk, or of a giver that says what cannot be
+            } catch (RuntimeException failed) { // a local disk error, or an invalid response from the source
                 begun = null;
                 trouble = String.valueOf(failed.getMessage());
             }
-            if (cancelled) break; // to end a call is no failure of it
+            if (cancelled) break; // a cancelled call is not a failure
             verifying = false;
             boolean came = copy.bytesDone() > before;
             before = copy.bytesDone();
             pause = came ? PAUSE_LEAST : shorter(pause.multipliedBy(2), PAUSE_MOST);
-            log.atWarn().addKeyValue("bytes_done", before).addKeyValue("bytes_total", copy.bytesTotal()).log("files of another member did not come: {}", trouble);
+            log.atWarn().addKeyValue("bytes_done", before).addKeyValue("bytes_total", copy.bytesTotal()).log("snapshot fetch failed and will be retried: {}", trouble);
             pause(pause);
         }
         return null;
@@ -85,7 +85,7 @@ public final class FileFetch {
     private @Nullable CopyContents attempt(boolean anew) {
         Giver.Held now = giver.hold(anew);
         held = now.id();
-        if (begun == null || !begun.id().equals(now.id())) copy.begin(now.list()); // reads all that lies aside
+        if (begun == null || !begun.id().equals(now.id())) copy.begin(now.list()); // reads all staged data
         begun = now;
         for (List<Missing> missing = copy.missing(); !missing.isEmpty(); missing = copy.missing()) {
             if (cancelled) return null;
@@ -99,14 +99,14 @@ public final class FileFetch {
         return copy.verify(() -> cancelled);
     }
 
-    /** Is fetched again, after a pause: if it is the giver's disk, it will go on being so. */
+    /** The file is fetched again after a backoff, because the corruption recurs if the source's disk is at fault. */
     private static final class DamagedPiece extends RuntimeException {
         DamagedPiece(String path) {
-            super(path + " came in damaged");
+            super(path + " failed checksum verification after transfer");
         }
     }
 
-    /** The first of them, cut to what one call may ask for. */
+    /** Returns the leading ranges, limited to what one call may request. */
     static List<Missing> atOnce(List<Missing> missing) {
         var some = new ArrayList<Missing>();
         long left = BYTES_AT_ONCE;
@@ -118,29 +118,29 @@ public final class FileFetch {
         return some;
     }
 
-    /** Tells the giver that this node is still at it. */
+    /** Renews the lease on the source. */
     void keep() {
         String id = held;
         if (id == null) return;
         try {
             giver.keep(id);
         } catch (LynseException told) {
-            // The next call that matters is told, too.
+            // Ignored: the next fetch call gets the same error.
         }
     }
 
-    /** Tells the giver that this node wants nothing more of it. */
+    /** Releases the lease on the source. */
     void release() {
         String id = held;
         if (id == null) return;
         try {
             giver.release(id);
         } catch (LynseException told) {
-            log.atInfo().log("the giver was not told that its checkpoint is needed no more, and forgets it in time: {}", told.getMessage());
+            log.atInfo().log("could not release the snapshot lease; it will expire on the source: {}", told.getMessage());
         }
     }
 
-    /** Ends it soon. What came stays aside. */
+    /** Asks the fetch to stop. Staged data is kept. */
     synchronized void cancel() {
         cancelled = true;
         notifyAll();

@@ -14,10 +14,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The checkpoints that this node holds for others, one each. A taker that comes again gets the one that is held for it, so that it goes on where
- * it was; one that asks for nothing for a while is forgotten. Safe for use by several threads.
- */
+/** The snapshot leases that this node holds for other members, one per receiver. A receiver that asks again gets its existing lease, so that it can resume. A lease that is unused for too long expires. This class is thread-safe. */
 public final class GivenFiles implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(GivenFiles.class);
@@ -28,10 +25,10 @@ public final class GivenFiles implements AutoCloseable {
     private final CatchUpSettings settings;
     private final LongSupplier nanos;
     private final Map<String, Held> held = new ConcurrentHashMap<>();
-    private final ReentrantLock taking = new ReentrantLock(); // one checkpoint at a time
+    private final ReentrantLock taking = new ReentrantLock(); // one snapshot is created at a time
     private volatile boolean closed;
 
-    /** A checkpoint that is held. */
+    /** A snapshot that is leased to one receiver. */
     public static final class Held {
         private final String id = UUID.randomUUID().toString();
         private final NodeId taker;
@@ -70,26 +67,30 @@ public final class GivenFiles implements AutoCloseable {
     public Held hold(NodeId taker, boolean anew) {
         taking.lock();
         try {
-            if (closed) throw new LynseException(new LynseError.Unavailable("this node stops", RETRY_AFTER));
+            if (closed) throw new LynseException(new LynseError.Unavailable("the node is stopping", RETRY_AFTER));
             for (Held each : held.values()) {
                 if (!each.taker.equals(taker)) continue;
                 if (!anew && !each.checkpoint.isLost()) return used(each);
                 drop(each);
             }
             if (held.size() >= settings.takersMax()) {
-                throw new LynseException(new LynseError.Overloaded("this node gives its files to " + held.size() + " others already", RETRY_AFTER));
+                throw new LynseException(new LynseError.Overloaded("this node is already sending snapshots to " + held.size() + " other nodes", RETRY_AFTER));
             }
             var made = new Held(taker, give.apply(taker));
             held.put(made.id, used(made));
             log.atInfo().addKeyValue("taker", taker).addKeyValue("lsn", made.checkpoint.lsn()).addKeyValue("bytes", made.checkpoint.list().bytes())
-                    .log("checkpoint held for another node");
+                    .log("snapshot lease granted");
             return made;
         } finally {
             taking.unlock();
         }
     }
 
-    /** @throws LynseException NotFound: it is not held, or no longer */
+    /**
+     * Returns a lease and renews it.
+     *
+     * @throws LynseException NotFound if the lease does not exist or has expired
+     */
     public Held find(String id) {
         Held found = held.get(id);
         if (found == null) throw new LynseException(new LynseError.NotFound("checkpoint", id));
@@ -101,12 +102,12 @@ public final class GivenFiles implements AutoCloseable {
         if (found != null) drop(found);
     }
 
-    /** How many are held. */
+    /** Returns the number of leases. */
     public int count() {
         return held.size();
     }
 
-    /** Forgets takers that were not heard of for too long. */
+    /** Releases the leases that are revoked or have been unused for too long. */
     void lapse() {
         long now = nanos.getAsLong();
         for (Held each : held.values()) {
@@ -122,7 +123,7 @@ public final class GivenFiles implements AutoCloseable {
     private void drop(Held one) {
         if (held.remove(one.id) == null) return;
         one.checkpoint.close();
-        log.atInfo().addKeyValue("taker", one.taker).addKeyValue("lsn", one.checkpoint.lsn()).log("checkpoint for another node released");
+        log.atInfo().addKeyValue("taker", one.taker).addKeyValue("lsn", one.checkpoint.lsn()).log("snapshot lease released");
     }
 
     private void lapseFromTimeToTime() {
@@ -136,7 +137,7 @@ public final class GivenFiles implements AutoCloseable {
         }
     }
 
-    /** Releases all, and holds nothing more. */
+    /** Releases all leases and rejects new ones. */
     @Override
     public void close() {
         taking.lock();

@@ -5,32 +5,44 @@ import io.lynse.storage.snapshot.IncomingFiles.Missing;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Another member, whose checkpoint this node takes. All calls wait, and fail with LynseException: NotFound where it holds the checkpoint no longer. */
+/** Another member from which this node fetches a snapshot. All methods block and fail with LynseException, which is NotFound if the lease no longer exists. */
 public interface Giver {
 
-    /** What it holds for this node. @param id of the checkpoint */
+    /**
+     * A snapshot that the source holds for this node.
+     *
+     * @param id the id of the lease
+     */
     record Held(String id, CheckpointList list) {}
 
-    /** Takes the pieces of files, in order. */
+    /** Receives the chunks of files in order. */
     interface Pieces {
-        /** @param piece position to limit, valid until this returns */
+        /**
+         * Accepts one chunk.
+         *
+         * @param piece the bytes from position to limit, valid only until this method returns
+         */
         void take(int file, long offset, ByteBuffer piece);
     }
 
     /**
-     * Has it hold a checkpoint.
+     * Acquires a lease on a snapshot.
      *
-     * @param anew not the one that it holds already
-     * @throws IllegalArgumentException if what it says is no checkpoint
+     * @param anew whether to replace an existing lease with a new snapshot
+     * @throws IllegalArgumentException if the source returns an invalid manifest
      */
     Held hold(boolean anew);
 
-    /** Fetches parts of files. May end early; what was taken counts all the same. @param wanted together at most {@link FileFetch#BYTES_AT_ONCE} */
+    /**
+     * Fetches ranges of files. The call may end early, and the chunks delivered until then remain valid.
+     *
+     * @param wanted the ranges, at most {@link FileFetch#BYTES_AT_ONCE} bytes in total
+     */
     void fetch(String id, List<Missing> wanted, Pieces pieces);
 
-    /** This node is busy with what it has. */
+    /** Renews a lease. */
     void keep(String id);
 
-    /** This node wants nothing more of it. */
+    /** Releases a lease. */
     void release(String id);
 }

@@ -2,12 +2,14 @@ package io.lynse.shard.snapshot;
 
 import io.lynse.shard.membership.Fence;
 
-/** How the members that give their files are reached. */
+/** Provides access to the members that serve snapshots. */
 public interface Givers {
 
     /**
-     * @param uri   of a member, as the metadata names it
-     * @param fence the epoch in which it is the primary
+     * Returns the snapshot source for a member.
+     *
+     * @param uri the member's address, as stored in the metadata
+     * @param fence the epoch in which that member is the primary
      */
     Giver of(String uri, Fence fence);
 }

@@ -1,4 +1,4 @@
-/** Fills this node again from the files of another member, and gives its own to others. README.md tells how. */
+/** Rebuilds this node from another member's snapshot, and serves snapshots of this node to other members. */
 @NullMarked
 package io.lynse.shard.snapshot;
 

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
 
-/** What a node says of damage in its files. It stays up for that: a process that ends at each start tells nothing, and is started again for ever. */
+/** Tests how a node reports corrupt files. The node must stay up to do so: a process that exits at every start reports nothing and is restarted forever. */
 class DamagedNodeIT {
 
     private static final String GOOD = "{\"database_name\":\"docs\",\"collection_name\":\"good\"";
@@ -58,7 +58,7 @@ class DamagedNodeIT {
     private static final String ALONE = "node";
     private static final String MEMBER = "member";
 
-    /** What was written once, by a node that ran alone and by a member. Each test damages a copy. */
+    /** Intact data directories of a standalone node and of a member, written once. Each test corrupts a copy. */
     @TempDir
     static Path sound;
 
@@ -77,7 +77,7 @@ class DamagedNodeIT {
         return copy;
     }
 
-    /** Without its log or its catalog a copy is none. */
+    /** A node's data is unusable without its log or its catalog. */
     @ParameterizedTest
     @ValueSource(strings = {"log", "catalog"})
     void aDamagedCopyServesNothingAndSaysWhyAndWhatToDo(String kind) throws IOException {
@@ -104,10 +104,10 @@ class DamagedNodeIT {
             assertThat(probe.getCanLead()).isFalse();
             assertThat(probe.getTrouble()).isEqualTo(trouble);
         }
-        assertThat(Files.readAllBytes(damaged)).as("left as it is").isEqualTo(before);
+        assertThat(Files.readAllBytes(damaged)).as("the corrupt file is left unchanged").isEqualTo(before);
     }
 
-    /** Vectors, the fields' values, terms, and what says which files count. */
+    /** Covers vectors, field values, terms, segment info and the commit file. */
     @ParameterizedTest
     @ValueSource(strings = {".vec", ".dvd", ".tim", ".si", "segments_"})
     void aDamagedCollectionIsNamedAndTheOthersAreServed(String kind) throws IOException {
@@ -140,19 +140,19 @@ class DamagedNodeIT {
         }
     }
 
-    /** A coordinator asks for this list to bring a node in line: it must not fail for one collection, nor leave it out. */
+    /** A coordinator uses this list to reconcile a node. One corrupt collection must neither fail the call nor be omitted. */
     @Test
     void aMemberWithADamagedCollectionStillListsWhatIsDeclared() throws IOException {
         Path directory = copyOf(MEMBER);
         flipAByteInTheMiddleOfWhatIsWritten(files(directory.resolve(FOLDER_OF_BAD), ".si").getFirst());
         try (var node = RunningNode.start(directory)) {
-            join(node, 9); // the probe on which the promotion is decided
+            join(node, 9); // the probe on which the coordinator decides the promotion
             assertThat(join(node, 10)).isEmpty();
             var collections = asked(node, stub -> stub.listCollections(list(10))).getCollectionsList();
             assertThat(collections).extracting(state -> state.getCollection() + " " + state.getRows()).containsExactlyInAnyOrder("good 2", "bad 0");
             assertThat(collections).filteredOn(state -> state.getCollection().equals("bad")).singleElement()
                     .satisfies(bad -> assertThat(bad.getIndexState()).contains("is unavailable on this node"));
-            assertThat(asked(node, stub -> stub.probe(ProbeRequest.getDefaultInstance())).getCanLead()).as("of all others").isTrue();
+            assertThat(asked(node, stub -> stub.probe(ProbeRequest.getDefaultInstance())).getCanLead()).as("can still be the primary for the other collections").isTrue();
         }
     }
 
@@ -172,7 +172,7 @@ class DamagedNodeIT {
         }
     }
 
-    /** As {@link #writeAlone}, by a node that leads its group in epoch 9. */
+    /** Writes the same data as {@link #writeAlone}, as the primary of a group in epoch 9. */
     private static void writeAsMember(Path directory) {
         try (var node = RunningNode.start(directory)) {
             assertThat(join(node, 9)).isEmpty();
@@ -193,7 +193,7 @@ class DamagedNodeIT {
         assertThat(applied.join().result()).isNotInstanceOf(Applied.Refused.class);
     }
 
-    /** A data directory with two collections, of which all files hold something. */
+    /** Writes two collections so that every file type has content. */
     private static void writeAlone(Path directory) {
         try (var node = RunningNode.start(directory)) {
             assertThat(node.post("/create_database", "{\"database_name\":\"docs\"}").status()).isEqualTo(200);
@@ -217,7 +217,7 @@ class DamagedNodeIT {
         }
     }
 
-    /** Behind it are zeros: a log segment is made at its full length. */
+    /** Ignores trailing zeros, because log segments are preallocated. */
     private static void flipAByteInTheMiddleOfWhatIsWritten(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
@@ -226,7 +226,7 @@ class DamagedNodeIT {
         Files.write(file, bytes);
     }
 
-    /** @return why the node does not follow the view */
+    /** Delivers a view to the node, and returns the reason if the node rejects it. */
     private static Optional<String> join(RunningNode node, long epoch) {
         var view = new GroupView(
                 "c", new ShardGroupId("sg0"), new Epoch(epoch), 1, 1, new GroupView.Member("http://me", null), List.of(), "http://door:7637");

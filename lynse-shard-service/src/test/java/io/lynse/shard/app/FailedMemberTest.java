@@ -13,16 +13,16 @@ class FailedMemberTest {
     void theProcessEndsSomeSecondsAfterItsMember() {
         var watched = new FailedMember();
         assertThat(watched.isOver(null, DAY)).isFalse();
-        assertThat(watched.isOver("a force failed", DAY)).as("/readyz can be read").isFalse();
-        assertThat(watched.isOver("a force failed", DAY.plus(FailedMember.NOTICE).minusNanos(1))).isFalse();
-        assertThat(watched.isOver("a force failed", DAY.plus(FailedMember.NOTICE))).isTrue();
+        assertThat(watched.isOver("fsync failed", DAY)).as("/readyz stays readable during the grace period").isFalse();
+        assertThat(watched.isOver("fsync failed", DAY.plus(FailedMember.NOTICE).minusNanos(1))).isFalse();
+        assertThat(watched.isOver("fsync failed", DAY.plus(FailedMember.NOTICE))).isTrue();
     }
 
     @Test
     void aDiskThatFailsWithEachStartDoesNotHaveItStartedAllTheTime() {
         var watched = new FailedMember();
-        assertThat(watched.isOver("a force failed", Duration.ofSeconds(2))).isFalse();
-        assertThat(watched.isOver("a force failed", FailedMember.UPTIME_MIN.minusNanos(1))).isFalse();
-        assertThat(watched.isOver("a force failed", FailedMember.UPTIME_MIN)).isTrue();
+        assertThat(watched.isOver("fsync failed", Duration.ofSeconds(2))).isFalse();
+        assertThat(watched.isOver("fsync failed", FailedMember.UPTIME_MIN.minusNanos(1))).isFalse();
+        assertThat(watched.isOver("fsync failed", FailedMember.UPTIME_MIN)).isTrue();
     }
 }

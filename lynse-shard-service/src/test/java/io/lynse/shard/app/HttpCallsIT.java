@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Calls that come by the HTTP port of a node with a key, whose gRPC port is switched off. */
+/** Tests gRPC calls over the HTTP port of a node that has an API key and no gRPC listener. */
 class HttpCallsIT {
 
     private static final String KEY = "sesame";
@@ -80,19 +80,19 @@ class HttpCallsIT {
     }
 
     static final List<Arguments> REFUSED = List.of(
-            arguments("no frame", "Probe", new byte[] {7, 7}, 400, "body: a frame cannot begin with 7"),
-            arguments("a frame that ends early", "Probe", new byte[] {0, 0, 0, 0, 9, 1}, 400, "body: the body ends 8 bytes early"),
+            arguments("not a frame", "Probe", new byte[] {7, 7}, 400, "body: a frame cannot begin with 7"),
+            arguments("a truncated frame", "Probe", new byte[] {0, 0, 0, 0, 9, 1}, 400, "body: the body ends 8 bytes early"),
             arguments("no message", "Probe", new byte[0], 400, "body: the message is missing"),
-            arguments("two messages", "Probe", join(PROBE, PROBE), 400, "body: this call has one message"),
-            arguments("another message", "Probe", new byte[] {0, 0, 0, 0, 2, (byte) 0xff, (byte) 0xff}, 400, "body: malformed message"),
+            arguments("two messages", "Probe", join(PROBE, PROBE), 400, "body: this method accepts only one message"),
+            arguments("a malformed message", "Probe", new byte[] {0, 0, 0, 0, 2, (byte) 0xff, (byte) 0xff}, 400, "body: malformed message"),
             arguments("a fence without a group", "DescribeCollection", body(DescribeCollectionRequest.getDefaultInstance()), 400, "shard group name"),
-            arguments("a node that leads no group", "DescribeCollection",
+            arguments("a node that is not a primary", "DescribeCollection",
                     body(DescribeCollectionRequest.newBuilder().setFence(ReadFence.newBuilder().setGroup("sg0").setPrimaryEpoch(1)).build()), 503, ""),
-            arguments("more than an entry may have", "BatchSearch", large(), 413, "1048576"),
+            arguments("a body above the entry size limit", "BatchSearch", large(), 413, "1048576"),
             arguments("a write without its header", "Write", body(WriteChunk.newBuilder().setData(ByteString.copyFromUtf8("x")).build()), 400, "header"));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("REFUSED")
+    @FieldSource("REJECTED")
     void whatCannotBeServedIsAClearError(String what, String method, byte[] body, int status, String reason) throws Exception {
         HttpResponse<byte[]> answer = send("/lynse.v1.Shard/" + method, body);
         assertThat(answer.statusCode()).as(new String(answer.body(), StandardCharsets.UTF_8)).isEqualTo(status);
@@ -108,7 +108,7 @@ class HttpCallsIT {
         HttpResponse<String> json = CLIENT.send(untimed.copy().header("Content-Type", "application/json").POST(BodyPublishers.ofString("{}")).build(), BodyHandlers.ofString());
         assertThat(json.statusCode()).isEqualTo(400);
         assertThat(json.body()).contains("content-type: must be application/grpc-web+proto");
-        assertThat(send("/lynse.v1.Replication/Tell", PROBE).statusCode()).as("what members tell each other has no way by HTTP").isEqualTo(404);
+        assertThat(send("/lynse.v1.Replication/Tell", PROBE).statusCode()).as("replication calls are not available over HTTP").isEqualTo(404);
     }
 
     private static HttpResponse<byte[]> send(String method, byte[] body) throws IOException, InterruptedException {
@@ -127,7 +127,7 @@ class HttpCallsIT {
         return join(Frame.message(message.toByteArray()).head(), message.toByteArray());
     }
 
-    /** Two mebibytes in eight chunks, of which the last ones come when the call has been refused. */
+    /** Returns 2 MiB in eight chunks. The last chunks arrive after the call has been rejected. */
     private static byte[] large() {
         byte[] chunk = body(Chunk.newBuilder().setData(ByteString.copyFrom(new byte[256 << 10])).build());
         byte[] all = new byte[0];

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a scrape of a running node tells of its indexes, from none to removed. Where one fails: {@link SmallHeapIT}. */
+/** Tests the index metrics of a running node from index creation to removal. {@link SmallHeapIT} covers a failed build. */
 class IndexMetricsIT {
 
     private static final int ROWS = 3_000;
@@ -30,7 +30,7 @@ class IndexMetricsIT {
                     .contains(state("none", 1), state("building", 0), state("ready", 0), state("failed", 0), "lynse_index_build_heap_max_bytes ")
                     .doesNotContain("lynse_index_unlinked_rows{", "lynse_index_builds_total{");
 
-            // Far longer than it takes to look at it.
+            // This build takes much longer than the scrapes that observe it.
             Thread building = Thread.ofVirtual().start(() -> node.post(
                     "/build_index", COLLECTION + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":200,\"ef_construction\":3200}}"));
             String during = await().atMost(Duration.ofMinutes(1)).until(() -> metrics(node), text -> value(text, "lynse_index_build_progress") > 0);
@@ -72,7 +72,7 @@ class IndexMetricsIT {
         return name + LABELS + "} " + value + ".0\n";
     }
 
-    /** -1: there is none. */
+    /** Returns the value of a series, or -1 if it is absent. */
     private static double value(String metrics, String name) {
         return metrics.lines().filter(line -> line.startsWith(name + LABELS + "} ")).mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
                 .findFirst().orElse(-1);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How much sooner a node starts with the classes of a rehearsal is measured: docs/benchmarks.md. */
+/** Checks that the CDS training run completes. Its effect on startup time is measured in docs/benchmarks.md. */
 class RehearsalIT {
 
     @Test
@@ -18,7 +18,7 @@ class RehearsalIT {
             Rehearsal.play(node.context);
             assertThat(node.context.getBean(MetadataOwner.class).describe().getRole()).isEqualTo("leader");
             assertThat(node.context.getBean(Engine.class).catalog().databases()).containsExactly("rehearsal");
-            assertThatThrownBy(() -> Rehearsal.play(node.context)).as("whose data it would be the end of").hasMessageContaining("no new folder");
+            assertThatThrownBy(() -> Rehearsal.play(node.context)).as("must not run on existing data").hasMessageContaining("not a new directory");
         }
     }
 }

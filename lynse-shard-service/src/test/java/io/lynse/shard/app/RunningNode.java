@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A whole node in this JVM on ports of its own, and an HTTP client of it. */
+/** A complete node in the test JVM on ephemeral ports, with an HTTP client for it. */
 final class RunningNode implements AutoCloseable {
 
     final ConfigurableApplicationContext context;
@@ -20,7 +20,11 @@ final class RunningNode implements AutoCloseable {
         return start(directory, Map.of(), null);
     }
 
-    /** @param key sent with every request; null: none */
+    /**
+     * Starts a node with additional properties.
+     *
+     * @param key the API key to send with every request, or null
+     */
     static RunningNode start(Path directory, Map<String, Object> more, @Nullable String key) {
         var properties = new HashMap<String, Object>(Map.of("lynse.data-dir", directory.toString(), "server.port", 0, "lynse.grpc.port", 0, "lynse.warm-up", false));
         properties.putAll(more);

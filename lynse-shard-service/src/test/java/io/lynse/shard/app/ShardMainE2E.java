@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node as people start it, from the jar that the package phase built: how it says that it cannot start, and how it stops. */
+/** Starts the packaged jar through the launcher, as users do, and tests startup errors and shutdown. */
 @Tag("long")
 class ShardMainE2E {
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(300); // on a machine that does much else; a process that ends is noticed at once
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(300); // allows for a busy machine; an exited process is detected immediately
 
     @TempDir
     Path directory;
@@ -33,7 +33,7 @@ class ShardMainE2E {
 
     @AfterEach
     void leaveNoProcess() {
-        for (LynseProcess process : started) process.kill(); // before its folder is removed
+        for (LynseProcess process : started) process.kill(); // before its directory is deleted
     }
 
     @Test

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node through its public port. */
+/** Tests a complete node through its public port. */
 class ShardNodeIT {
 
     private static final String DB = "\"database_name\":\"docs\"";
@@ -113,7 +113,7 @@ class ShardNodeIT {
             var membership = node.context.getBean(NodeMembership.class);
             Reading usual = Reading.usual();
             membership.tellWhatIsRead(usual);
-            assertThat(usual.unconfirmed()).hasValueSatisfying(why -> assertThat(why).contains("shard group sg0 alone"));
+            assertThat(usual.unconfirmed()).hasValueSatisfying(why -> assertThat(why).contains("only its local data of shard group sg0"));
             assertThatThrownBy(() -> membership.tellWhatIsRead(new Reading(Reading.Consistency.STRONG, Reading.From.PRIMARY)))
                     .hasMessageContaining("read through its coordinator at http://door:7637");
         }
@@ -166,7 +166,7 @@ class ShardNodeIT {
     void aTakenGrpcPortIsNamedAndTheEngineIsClosed() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("lynse.grpc.port", taken.getLocalPort()), null));
-            assertThat(StartupFailure.explain(failed)).contains("port " + taken.getLocalPort() + " (gRPC").contains("--port");
+            assertThat(StartupFailure.explain(failed)).contains("cannot listen on gRPC port " + taken.getLocalPort()).contains("--port");
         }
         try (var node = RunningNode.start(directory)) {
             assertThat(node.get("/readyz").status()).as("the directory is free again").isEqualTo(200);

@@ -84,7 +84,7 @@ class ShardSettingsTest {
     @Test
     void oneWatermarkAloneIsRefused() {
         assertThatThrownBy(() -> bound(Map.of("lynse.disk-soft-free", "2GB"))).isInstanceOf(BindException.class)
-                .rootCause().hasMessageContaining("given together");
+                .rootCause().hasMessageContaining("must be set together");
     }
 
     private static ShardSettings bound(Map<String, String> properties) {

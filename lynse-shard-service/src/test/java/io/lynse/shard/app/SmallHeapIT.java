@@ -32,10 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A node whose heap is smaller than what it is sent, as a process of its own: the contract's 512 MB into a heap of 512 MB, in small.
- * Whatever comes is done or refused by 413 or 429, and the node goes on.
- */
+/** Runs a node as a separate process with a heap smaller than the requests it receives. This is a scaled-down version of a 512 MB request to a 512 MB heap. Every request must succeed or be rejected with 413 or 429, and the node must keep running. */
 class SmallHeapIT {
 
     private static final int DIMENSION = 1024;
@@ -110,7 +107,7 @@ class SmallHeapIT {
         assertStatus(json("/add", body.append("]}").toString()), 200);
     }
 
-    /** Fields of recent rows are on the heap: of a batch with so many of them only a part at a time may be. */
+    /** The fields of memtable rows are on the heap, so a batch with this much field data must be applied in parts. */
     @Test
     void takesFieldsThatWouldFillTheHeap() throws Exception {
         createCollection("fields");
@@ -161,7 +158,7 @@ class SmallHeapIT {
         createCollection("graph");
         assertStatus(post("/bulk_add_binary?" + query("graph", 6_000), BodyPublishers.ofByteArray(VECTORS, 0, 6_000 * DIMENSION * Float.BYTES)), 200);
         HttpResponse<InputStream> refused = json("/build_index", named("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
-        assertThat(text(refused)).contains("no index is built, searches stay exact: a graph of 6000 rows needs about", "-Xmx");
+        assertThat(text(refused)).contains("index not built; searches remain exact: a graph of 6000 rows needs about", "-Xmx");
         assertThat(refused.statusCode()).isEqualTo(409);
         String labels = "collection=\"graph\",database=\"d\"";
         String problem = "lynse_index_problem{cause=\"heap\"," + labels + "} 1.0";
@@ -234,7 +231,7 @@ class SmallHeapIT {
                         "-Xmx96m", "-XX:-G1UseAdaptiveIHOP", "-XX:+ExitOnOutOfMemoryError", "-Dlynse.warm-up=false", "-Dlynse.http.request-memory=450MB",
                         "-cp", System.getProperty("java.class.path"), ShardMain.class.getName(),
                         "--port", Integer.toString(port), "--data-dir", directory.resolve("data").toString()));
-        node.awaitReady(Api.at(port)); // its log may be larger than its heap
+        node.awaitReady(Api.at(port)); // the log to replay may be larger than the heap
     }
 
     private static byte[] vectors() {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes with a client's key, on one node and over its restarts. */
+/** Tests writes with an idempotency key on a single node, including across restarts. */
 class NodeKeyedWritesIT {
 
     private static final CollectionName NAME = new CollectionName("docs", "articles");

@@ -56,14 +56,14 @@ class EntryCheckTest {
             arguments("a compaction", EncodedEntry.of(EntryType.COMPACT, Compact.newBuilder().setCollectionId(1).build())));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("SOUND")
+    @FieldSource("VALID")
     void passes(String what, EncodedEntry entry) {
         assertThatCode(() -> EntryCheck.requireReplicable(EntryCheck.parsed(entry))).doesNotThrowAnyException();
-        assertThat(entry.payload().position()).as("the payload is still to be appended").isZero();
+        assertThat(entry.payload().position()).as("the payload is not consumed").isZero();
     }
 
     static final List<Arguments> REFUSED = List.of(
-            arguments("a vector short of a byte", write(rows().setVectors(ByteString.copyFrom(new byte[15]))), "data", "Expected 16 bytes, got 15"),
+            arguments("vector data that is one byte short", write(rows().setVectors(ByteString.copyFrom(new byte[15]))), "data", "Expected 16 bytes, got 15"),
             arguments("NaN", write(rows().setVectors(Wire.vector(new float[] {1, 2, 3, Float.NaN}))), "vectors", "vector 1"),
             arguments("infinity", write(rows().setVectors(Wire.vector(new float[] {Float.NEGATIVE_INFINITY, 2, 3, 4}))), "vectors", "vector 0"),
             arguments("no rows", write(rows().setCount(0).setVectors(ByteString.EMPTY).setIds(ids(5, 0))), "vectors", "cannot be empty"),
@@ -71,31 +71,31 @@ class EntryCheckTest {
             arguments("too few ids", write(rows().setIds(ids(5, 1))), "data", "ids length"),
             arguments("a negative id", write(rows().setIds(io.lynse.wire.v1.Ids.newBuilder().addInts(1).addInts(-1))), "data", "negative"),
             arguments("an empty id", write(rows().setIds(io.lynse.wire.v1.Ids.newBuilder().addMixed(RowId.getDefaultInstance()).addMixed(RowId.getDefaultInstance()))), "data", "empty"),
-            arguments("fields that end early", write(rows().setFields(ByteString.copyFrom(new byte[] {0}))), "data", "1 bytes for 2 records"),
-            arguments("fields left over", write(rows().setFields(ByteString.copyFrom(new byte[] {0, 0, 0}))), "data", "left over"),
-            arguments("fields of no known form", write(rows().setFields(ByteString.copyFrom(new byte[] {2, 0}))), "data", "presence"),
+            arguments("truncated fields", write(rows().setFields(ByteString.copyFrom(new byte[] {0}))), "data", "1 bytes for 2 records"),
+            arguments("trailing field bytes", write(rows().setFields(ByteString.copyFrom(new byte[] {0, 0, 0}))), "data", "left over"),
+            arguments("an invalid presence byte", write(rows().setFields(ByteString.copyFrom(new byte[] {2, 0}))), "data", "presence"),
             arguments("no clock", write(rows().clearStamps()), "stamps", "clock"),
             arguments("no write id", write(rows().clearWriteId()), "write_id", "16 bytes"),
-            arguments("a write id of zeros, which nobody remembers", write(rows().setWriteId(ByteString.copyFrom(new byte[16]))), "write_id", "zeros"),
+            arguments("an all-zero write id", write(rows().setWriteId(ByteString.copyFrom(new byte[16]))), "write_id", "zeros"),
             arguments("tombstones without a write id", entry(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(1).build()), "write_id", "16 bytes"),
             arguments("a claim without a write id", entry(EntryType.CLAIM_KEY, ClaimKey.getDefaultInstance()), "write_id", "16 bytes"),
-            arguments("a drop of what is no name", entry(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase("../x").build()), "database_name", "relative path"),
-            arguments("an upsert without ids", write(rows().setKind(io.lynse.wire.v1.WriteKind.UPSERT).clearIds()), "ids", "names its ids"),
-            arguments("a kind of the future", write(rows().setKindValue(9)), "data", "kind"),
+            arguments("a drop with an invalid database name", entry(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase("../x").build()), "database_name", "relative path"),
+            arguments("an upsert without ids", write(rows().setKind(io.lynse.wire.v1.WriteKind.UPSERT).clearIds()), "ids", "requires ids"),
+            arguments("an unknown write kind", write(rows().setKindValue(9)), "data", "kind"),
             arguments("no collection", write(rows().setCollectionId(0)), "data", "collection id"),
-            arguments("bytes that are no message", new EncodedEntry(EntryType.WRITE_ROWS_VALUE, 1, ByteBuffer.wrap(new byte[] {(byte) 0xFF, 1, 2})), "data", "malformed"),
-            arguments("a name that would leave the folder", entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("../x").build()), "database_name", "relative path"),
-            arguments("a collection without the group's id", entry(EntryType.CREATE_COLLECTION, collection().setCollectionId(0).build()), "collection_id", "collection id"),
-            arguments("an index parameter out of its bounds", entry(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(1)
+            arguments("a malformed message", new EncodedEntry(EntryType.WRITE_ROWS_VALUE, 1, ByteBuffer.wrap(new byte[] {(byte) 0xFF, 1, 2})), "data", "malformed"),
+            arguments("a name with path traversal", entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("../x").build()), "database_name", "relative path"),
+            arguments("a collection without an id", entry(EntryType.CREATE_COLLECTION, collection().setCollectionId(0).build()), "collection_id", "collection id"),
+            arguments("an out-of-range index parameter", entry(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(1)
                     .setIndex(IndexSetting.newBuilder().setMode("HNSW-L2").setParameters(IndexParameters.newBuilder().setM(0))).build()), "params.m", "m must be"),
-            arguments("an index nobody knows", entry(EntryType.UPDATE_COLLECTION, index("TREE-L2")), "index_mode", "TREE-L2"),
-            arguments("a drop of nothing", entry(EntryType.DROP_COLLECTION, DropCollection.getDefaultInstance()), "data", "collection id"),
+            arguments("an unknown index mode", entry(EntryType.UPDATE_COLLECTION, index("TREE-L2")), "index_mode", "TREE-L2"),
+            arguments("a drop without a collection id", entry(EntryType.DROP_COLLECTION, DropCollection.getDefaultInstance()), "data", "collection id"),
             arguments("an unknown type", new EncodedEntry(99, 1, ByteBuffer.allocate(0)), "entry_type", "99"),
             arguments("no type", new EncodedEntry(0, 1, ByteBuffer.allocate(0)), "entry_type", "type"),
             arguments("an unknown version", new EncodedEntry(EntryType.WRITE_ROWS_VALUE, 2, ByteBuffer.allocate(0)), "entry_version", "version 2"));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("REFUSED")
+    @FieldSource("INVALID")
     void refuses(String what, EncodedEntry entry, String field, String reason) {
         assertThatThrownBy(() -> EntryCheck.requireReplicable(EntryCheck.parsed(entry))).isInstanceOfSatisfying(LynseException.class, refused -> {
             var error = (LynseError.InvalidArgument) refused.error();

@@ -21,7 +21,7 @@ class ChunkedReplyTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A caller that takes as many messages as it is allowed to. */
+    /** A fake caller whose flow control window the test opens explicitly. */
     private static final class Caller extends ServerCallStreamObserver<Chunk> {
 
         final List<Chunk> sent = new CopyOnWriteArrayList<>();
@@ -110,7 +110,7 @@ class ChunkedReplyTest {
         assertThat(Chunk.parseFrom(joined)).isEqualTo(ANSWER);
     }
 
-    /** Else the caller would wait until its deadline. */
+    /** Otherwise the caller would wait until its deadline. */
     @Test
     void anErrorIsToldToo() {
         var caller = new Caller();
@@ -128,7 +128,7 @@ class ChunkedReplyTest {
             caller.takes(1);
             await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
             caller.goesAway();
-        } // closing waits for the sender: it has ended
+        } // closing the executor waits for the sender, so it has exited
         assertThat(caller.completed).isFalse();
         assertThat(caller.failure).isNull();
     }
@@ -138,7 +138,7 @@ class ChunkedReplyTest {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> {
-                throw new IllegalStateException("planted: this is the failure that the test wants to see logged");
+                throw new IllegalStateException("injected failure: the test expects this to be logged");
             });
         }
         assertThat(caller.failure).hasMessageContaining("internal error");

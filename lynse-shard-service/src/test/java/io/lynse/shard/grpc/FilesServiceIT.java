@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files of one node's checkpoint over a real channel into another node's directory. The giver leads epoch 4 and has a key. */
+/** Transfers a snapshot between two nodes over a real channel. The source is the primary in epoch 4 and has an API key. */
 class FilesServiceIT {
 
     private static final CollectionId COLLECTION = new CollectionId(7);
@@ -96,7 +96,7 @@ class FilesServiceIT {
         } catch (LynseException told) {
             return told.error();
         }
-        throw new AssertionError("it was answered");
+        throw new AssertionError("expected the call to fail");
     }
 
     @Test
@@ -172,6 +172,6 @@ class FilesServiceIT {
     @Test
     void aGiverThatIsNotThereIsSaidToBeSo() {
         var fence = new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(4));
-        assertThatThrownBy(() -> calls.at("127.0.0.1:1", fence).hold(false)).isInstanceOf(LynseException.class).hasMessageContaining("does not answer");
+        assertThatThrownBy(() -> calls.at("127.0.0.1:1", fence).hold(false)).isInstanceOf(LynseException.class).hasMessageContaining("is not responding");
     }
 }

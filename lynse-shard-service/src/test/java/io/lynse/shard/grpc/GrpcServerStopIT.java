@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GrpcServerStopIT {
 
-    /** Another member tells this one things for as long as both run. */
+    /** A replication stream from another member stays open as long as both run. */
     @Test
     void aStopDoesNotWaitForOtherMembers(@TempDir Path folder) throws Exception {
         try (var shard = RunningShard.open(folder)) {
@@ -39,11 +39,11 @@ class GrpcServerStopIT {
             });
             call.onNext(MemberMessage.newBuilder().setIntroduction(
                     MemberMessage.Introduction.newBuilder().setClusterId("cluster-1").setGroup(RunningShard.GROUP).setUri("http://other:7638").setNodeId("other")).build());
-            shard.promote(1); // on the same connection: the call above has arrived
+            shard.promote(1); // uses the same connection, so the call above has arrived
             assertTimeoutPreemptively(Duration.ofSeconds(30), () -> shard.server.stop(Duration.ofMinutes(5)));
             Status status = ended.get(30, TimeUnit.SECONDS);
             assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            assertThat(status.getDescription()).contains("this node stops");
+            assertThat(status.getDescription()).contains("the node is stopping");
         }
     }
 }

@@ -15,7 +15,7 @@ class GrpcSettingsTest {
     void hasDefaults() {
         GrpcSettings settings = bound(Map.of());
         assertThat(settings.enabled()).isTrue();
-        assertThat(settings.port()).as("by the port rule").isEqualTo(-1);
+        assertThat(settings.port()).as("derived from the HTTP port").isEqualTo(-1);
         assertThat(settings.entryBytes()).as("one buffer").isEqualTo(Integer.MAX_VALUE - 64L);
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every method of a node with the key "sesame" that takes "next" too, found from the service itself so that no new one is forgotten. */
+/** Tests every method of a node that has the key "sesame" and also accepts "next". The methods come from the service descriptors, so new ones are covered automatically. */
 class KeyCheckIT {
 
     private static final ApiKeys KEYS = new ApiKeys("sesame", List.of("next"));
@@ -69,8 +69,7 @@ class KeyCheckIT {
                 try {
                     call(shard, method);
                 } catch (StatusRuntimeException refused) {
-                    // Empty requests are refused for what they are, not at the door.
-                    // And this node keeps no metadata, and holds no checkpoint for anybody.
+                    // Empty requests pass authentication and fail validation. This node also stores no metadata and holds no snapshot lease.
                     assertThat(refused.getStatus().getCode()).as(method.getFullMethodName()).isIn(Status.Code.INVALID_ARGUMENT, Status.Code.UNAVAILABLE, Status.Code.NOT_FOUND);
                 }
             }
@@ -88,7 +87,7 @@ class KeyCheckIT {
                 .<MethodDescriptor<?, ?>>flatMap(service -> service.getMethods().stream()).toList();
     }
 
-    /** Sends one empty message, whatever the kind of the method. */
+    /** Sends one empty message, for any method type. */
     private static <Q, R> void call(RunningShard shard, MethodDescriptor<Q, R> method) {
         var reply = new RunningShard.Collector<R>();
         Q empty = method.parseRequest(new java.io.ByteArrayInputStream(new byte[0]));

@@ -73,7 +73,7 @@ class MetadataOwnerIT {
             assertThat(report.getOwnersList()).isEmpty();
         });
         assertThatThrownBy(node::readOnce).satisfies(failure -> assertThat(error(failure)).isInstanceOf(LynseError.Unavailable.class)
-                .extracting(LynseError::message).asString().contains("does not keep the cluster's metadata"));
+                .extracting(LynseError::message).asString().contains("does not store the cluster metadata"));
     }
 
     @Test
@@ -117,7 +117,7 @@ class MetadataOwnerIT {
         assertThat(nodes.getLast().read().collection(new CollectionId(1)).orElseThrow().nextId()).isEqualTo(10);
     }
 
-    /** What Ratis remembers of answers it forgets with a restart, but for what it reads from its log again. */
+    /** Ratis loses its retry cache on restart, except for the entries that it replays from its log. */
     @Test
     void aProposalThatIsRepeatedAfterARestartIsDecidedOnce() throws Exception {
         var node = cluster.form("a").getFirst();
@@ -125,7 +125,7 @@ class MetadataOwnerIT {
         node.propose(new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
         var allocate = OwnerEntry.newBuilder().setCommand(CommandWire.command(new Command.AllocateIds(new CollectionId(1), 10, 0))).build();
         var first = node.propose(1000, allocate);
-        for (int i = 0; i < 60; i++) node.propose(new Command.CreateDatabase("db" + i)); // a snapshot lies behind it
+        for (int i = 0; i < 60; i++) node.propose(new Command.CreateDatabase("db" + i)); // enough for a snapshot that covers the proposal
         node.stop();
         node.start();
         assertThat(eventually(() -> node.propose(1000, allocate))).isEqualTo(first);
@@ -144,7 +144,7 @@ class MetadataOwnerIT {
         await().atMost(LONG).ignoreExceptions().untilAsserted(() -> assertThat(leader.readHere()).isEqualTo(rest.getFirst().read()));
     }
 
-    /** As a process leaves it that is killed before its log goes on behind the snapshot that the leader sent. */
+    /** Simulates a process that is killed after it installs the leader's snapshot, but before its log continues past that snapshot. */
     @Test
     void anOwnerWhoseLogEndsBeforeItsSnapshotCatchesUp() throws Exception {
         var nodes = cluster.form("a", "b", "c");
@@ -166,7 +166,7 @@ class MetadataOwnerIT {
         await().atMost(LONG).ignoreExceptions().untilAsserted(() -> assertThat(killed.readHere()).isEqualTo(leader.read()));
     }
 
-    /** Two are kept, each with its checksum. What is being written has another name. */
+    /** Returns the snapshot files. Two snapshots are retained, each with a checksum file. Incomplete files have other suffixes. */
     private static List<Path> snapshots(OwnerCluster.Node node) throws IOException {
         try (var groups = Files.list(node.disk)) {
             try (var files = Files.list(groups.findFirst().orElseThrow().resolve("sm"))) {
@@ -222,7 +222,7 @@ class MetadataOwnerIT {
         var nodes = cluster.form("a", "b", "c");
         try (var watch = new Watch(nodes.getFirst(), 0, true)) {
             await().atMost(LONG).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
-            watch.ended = null; // it ended before if this JVM stood still, and went on
+            watch.ended = null; // a JVM pause may have ended and resumed the watch earlier
             nodes.get(1).stop();
             nodes.get(2).stop();
             await().atMost(LONG).until(() -> watch.ended != null);
@@ -255,7 +255,7 @@ class MetadataOwnerIT {
                 .extracting(LynseError::message).asString().contains("cluster-1", "cluster-2"));
     }
 
-    /** What an owner tells a follower, until it is closed; or until the owner ends it, as it does while it hears no leader. */
+    /** Collects watch events until it is closed, or until the owner ends the stream, as it does while it has no leader. */
     private static final class Watch implements AutoCloseable, StreamObserver<WatchEvent> {
         final List<WatchEvent> events = new CopyOnWriteArrayList<>();
         volatile @Nullable Throwable ended;
@@ -264,7 +264,11 @@ class MetadataOwnerIT {
         private final long after;
         private final boolean goesOn;
 
-        /** @param goesOn where it left off, when the owner ends it */
+        /**
+         * Starts a watch.
+         *
+         * @param goesOn whether to resume from the last position when the owner ends the stream
+         */
         Watch(OwnerCluster.Node node, long after, boolean goesOn) {
             this.node = node;
             this.after = after;

@@ -47,7 +47,7 @@ class OwnerChangeIT {
         var lost = nodes.stream().filter(node -> !node.id.equals(leader(nodes).id)).findFirst().orElseThrow();
         var rest = nodes.stream().filter(node -> node != lost).toList();
         lost.stop();
-        // Beyond the log that is kept: the newcomer needs a snapshot.
+        // Exceed the retained log, so that the new owner needs a snapshot.
         for (int i = 0; i < 200; i++) rest.getFirst().propose(new Command.CreateDatabase("db" + i));
         var newcomer = cluster.add("c2", lost.port);
         newcomer.join(List.of());
@@ -74,7 +74,7 @@ class OwnerChangeIT {
         assertThat(eventually(() -> b.propose(new Command.CreateDatabase("alone"))).hasAccepted()).isTrue();
     }
 
-    /** Ratis ends on a former owner when it has not heard of a leader for a while. */
+    /** Ratis shuts down on a removed owner when it has had no leader for a while. */
     @Test
     void thoseThatLeftAreWellAndAreTakenBackWithoutARestart() throws Exception {
         var nodes = cluster.form("a", "b", "c");
@@ -85,7 +85,7 @@ class OwnerChangeIT {
         assertThat(eventually(() -> stays.change(stays)).getOwnersList()).extracting(Owner::getNodeId).containsExactly(stays.id);
         for (var left : List.of(leader, others.getLast())) {
             eventually(() -> left.report().getClosed() ? true : null);
-            eventually(() -> left.ended() ? null : true); // whom the change did not reach has to ask the others
+            eventually(() -> left.ended() ? null : true); // an owner that missed the change must ask the others
         }
         stays.propose(new Command.CreateDatabase("without them"));
         leader.join(List.of());
@@ -110,7 +110,7 @@ class OwnerChangeIT {
         assertThat(eventually(() -> leader.change(leader, others.getFirst())).getOwnersList()).hasSize(2);
         away.start();
         eventually(() -> away.report().getClosed() ? true : null);
-        assertThat(away.report().getOwnersList()).as("what it knows").hasSize(3);
+        assertThat(away.report().getOwnersList()).as("its stale list of owners").hasSize(3);
         eventually(() -> away.ended() ? null : true);
         away.join(List.of());
         assertThat(eventually(() -> leader(nodes).change(leader, others.getFirst(), away)).getOwnersList()).hasSize(3);
@@ -118,7 +118,7 @@ class OwnerChangeIT {
         eventually(() -> away.readHere() != null && away.readHere().databases().contains("with it") ? true : null);
     }
 
-    /** Ratis refuses a step while it takes another one, be it that of its own first entry as a leader. */
+    /** Ratis rejects a reconfiguration while another is in progress, including a new leader's first configuration entry. */
     @Test
     void changesThatMeetWaitForEachOther() throws Exception {
         var a = cluster.form("a").getFirst();
@@ -133,7 +133,7 @@ class OwnerChangeIT {
         }
     }
 
-    /** Ratis gives a newcomer up after two of the longest election time-outs, which are 1.2 s here. */
+    /** Ratis abandons a new peer after twice the maximum election timeout, which is 1.2 s here. */
     @Test
     void aNewcomerThatDoesNotAnswerForAWhileIsTakenAllTheSame() throws Exception {
         var a = cluster.form("a").getFirst();
@@ -142,7 +142,7 @@ class OwnerChangeIT {
         b.stop();
         try (var caller = Executors.newVirtualThreadPerTaskExecutor()) {
             var change = caller.submit(() -> a.changeOnce(a, b));
-            // Not much longer: the change is given up after ten seconds, and this JVM may stand still for some of them.
+            // Keep this short: the change times out after ten seconds, and the JVM may pause for part of that time.
             Awaitility.await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(30)).until(() -> change.state() == Future.State.RUNNING);
             b.start();
             assertThat(change.get().getOwnersList()).hasSize(2);
@@ -168,7 +168,7 @@ class OwnerChangeIT {
         others.getFirst().stop();
         cluster.add("wiped", others.getFirst().port).join(List.of());
         others.getLast().stop();
-        // Two run, and one of them is none of the owners: there is no majority.
+        // Two nodes are running, but one of them is not an owner, so there is no quorum.
         assertThatThrownBy(() -> leader.proposeOnce(new Command.CreateDatabase("alone"))).isInstanceOf(StatusRuntimeException.class);
         others.getLast().start();
         eventually(() -> others.getLast().propose(new Command.CreateDatabase("two again")));
@@ -193,7 +193,7 @@ class OwnerChangeIT {
         var first = LeaseEpoch.NONE.next();
         leader.propose(new Command.AcquireLease(new LeaseImage.Holder("one", "1"), LeaseEpoch.NONE, 0));
         leader.propose(new Command.AcquireLease(new LeaseImage.Holder("two", "1"), first, 0));
-        // Through an owner that does not lead, too.
+        // Also through an owner that is not the leader.
         for (var asked : List.of(leader, other)) {
             assertThatThrownBy(() -> asked.changeUnder(first, nodes, leader, other)).satisfies(failure ->
                     assertThat(GrpcErrors.fromGrpc(failure)).hasValueSatisfying(error -> assertThat(error).isInstanceOf(LynseError.Conflict.class)));

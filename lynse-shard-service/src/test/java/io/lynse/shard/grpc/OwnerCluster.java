@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes with nothing but their gRPC port and Raft behind it, in one process, on real sockets and disks. */
+/** An in-process cluster of nodes that run only the metadata gRPC service and Raft, with real sockets and disks. */
 final class OwnerCluster implements AutoCloseable {
 
     static final OwnerSettings SETTINGS = new OwnerSettings(Duration.ofMillis(300), 50);
@@ -70,13 +70,17 @@ final class OwnerCluster implements AutoCloseable {
         this(folder, SETTINGS);
     }
 
-    /** @param usual of nodes that are started with no others */
+    /**
+     * Creates an empty cluster.
+     *
+     * @param usual the settings of nodes that are started without explicit ones
+     */
     OwnerCluster(Path folder, OwnerSettings usual) {
         this.folder = folder;
         this.usual = usual;
     }
 
-    /** A node whose process may be up or down; its port, disk and id stay. */
+    /** A node that can be stopped and restarted with the same port, disk and id. */
     final class Node {
         final String id;
         final int port;
@@ -114,7 +118,7 @@ final class OwnerCluster implements AutoCloseable {
             Objects.requireNonNull(owner).leaveLead(Duration.ofSeconds(60));
         }
 
-        /** Cuts everything off. */
+        /** Stops the node abruptly, cancelling all calls. */
         void stop() {
             if (server != null) server.shutdownNow();
             if (service != null) service.close();
@@ -140,7 +144,7 @@ final class OwnerCluster implements AutoCloseable {
             return stub().describe(DescribeOwnerRequest.getDefaultInstance());
         }
 
-        /** Whether the node would not be ready. */
+        /** Returns whether the owner has stopped, which makes a real node unready. */
         boolean ended() {
             return Objects.requireNonNull(owner).ended();
         }
@@ -157,7 +161,7 @@ final class OwnerCluster implements AutoCloseable {
             return changeUnder(null, expected, owners);
         }
 
-        /** Fails when it meets another change and does not wait for that. Asked again only where the leader stepped down, as one does when this JVM stands still. */
+        /** Requests a change without retrying on a conflict with another change. Retries only if the leader stepped down, as it does during a JVM pause. */
         OwnerReport changeOnce(Node... owners) {
             long term = report().getTerm();
             return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO)
@@ -185,7 +189,7 @@ final class OwnerCluster implements AutoCloseable {
             return decided(() -> proposeOnce(proposal, entry));
         }
 
-        /** Fails without a majority. */
+        /** Proposes without retrying, so it fails without a quorum. */
         ProposeReply proposeOnce(Command command) {
             return proposeOnce(proposals.incrementAndGet(), OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build());
         }
@@ -194,12 +198,12 @@ final class OwnerCluster implements AutoCloseable {
             return stub().propose(ProposeRequest.newBuilder().setProposerId(PROPOSER).setProposalId(proposal).setEntry(entry).build());
         }
 
-        /** Confirmed by a majority. */
+        /** Reads the image with confirmation by a quorum, retrying transient errors. */
         ClusterImage read() {
             return decided(this::readOnce);
         }
 
-        /** Fails without a majority. */
+        /** Reads without retrying, so it fails without a quorum. */
         ClusterImage readOnce() {
             return ImageWire.image(stub().read(ReadImageRequest.getDefaultInstance()).getImage());
         }
@@ -221,7 +225,7 @@ final class OwnerCluster implements AutoCloseable {
         return node;
     }
 
-    /** New nodes with those ids that hold {@link #FIRST}. */
+    /** Starts nodes with the given ids and forms a Raft group whose image is {@link #FIRST}. */
     List<Node> form(String... ids) throws IOException {
         var nodes = new ArrayList<Node>();
         for (String id : ids) nodes.add(add(id));
@@ -235,12 +239,12 @@ final class OwnerCluster implements AutoCloseable {
         return eventually(() -> nodes.stream().filter(node -> node.report().getRole().equals("leader")).findFirst().orElse(null));
     }
 
-    /** Tries again while the owners choose a leader. */
+    /** Retries while the owners elect a leader. */
     static <T> T eventually(Callable<T> work) {
         return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO).ignoreExceptions().until(work, Objects::nonNull);
     }
 
-    /** As coordinators ask: a leader steps down whenever this JVM stands still for a moment, and nothing is decided before there is another one. */
+    /** Retries transient errors, as coordinators do. A leader steps down whenever the JVM pauses, and nothing commits until a new one is elected. */
     private static <T> T decided(Callable<T> work) {
         return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO)
                 .ignoreExceptionsMatching(failure -> PASSING.contains(Status.fromThrowable(failure).getCode())).until(work, Objects::nonNull);
@@ -252,7 +256,7 @@ final class OwnerCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        // Each takes up to a second.
+        // Stop the nodes in parallel, because each takes up to a second.
         CompletableFuture.allOf(all.stream().map(node -> CompletableFuture.runAsync(node::stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
         for (Node node : all) {
             node.channel.shutdownNow();

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A promotion took a quarter of a second longer where its coordinator watched an owner that does not lead. */
+/** Raft followers must learn of a commit immediately. Otherwise a promotion takes a quarter of a second longer when the coordinator watches a follower. */
 class OwnerCommitsIT {
 
     private static final OwnerSettings ONE_HEARTBEAT_A_SECOND = new OwnerSettings(Duration.ofSeconds(2), 10_000);
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    /** More than there are heartbeats while the test waits. */
+    /** More than the number of heartbeats before the test times out. */
     private static final int DECISIONS = 80;
 
     @Test

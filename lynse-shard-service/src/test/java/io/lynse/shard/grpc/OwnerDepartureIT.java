@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OwnerDepartureIT {
 
-    /** As Kubernetes updates the groups of a cluster, all at a time. */
+    /** Restarts all owners at once, as Kubernetes does when it updates all shard groups. */
     @Test
     void whileOneOwnerIsAwayNoOtherOneLeaves(@TempDir Path folder) throws Exception {
         var away = new AtomicInteger();
@@ -24,9 +24,9 @@ class OwnerDepartureIT {
             for (OwnerCluster.Node node : nodes) {
                 restarts.add(threads.submit(() -> {
                     node.awaitTurnToLeave();
-                    assertThat(away.incrementAndGet()).as("owners that are away").isEqualTo(1);
+                    assertThat(away.incrementAndGet()).as("owners that are down").isEqualTo(1);
                     node.stop();
-                    away.decrementAndGet(); // the next one waits until this one is back, and it is not before it has started
+                    away.decrementAndGet(); // the next owner waits until this one has restarted
                     node.start();
                     return null;
                 }));

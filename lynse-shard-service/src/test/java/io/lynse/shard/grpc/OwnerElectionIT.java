@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OwnerElectionIT {
 
-    /** Longer than a test waits for anything. */
+    /** An election timeout that is longer than any wait in these tests. */
     private static final OwnerSettings PATIENT = new OwnerSettings(Duration.ofMinutes(5), 50);
 
     @TempDir Path folder;
@@ -46,12 +46,12 @@ class OwnerElectionIT {
         assertThat(eventually(() -> rest.getFirst().propose(new Command.CreateDatabase("after it"))).hasAccepted()).isTrue();
     }
 
-    /** Its port closes before its process ends, and its Raft would lead until then. */
+    /** A stopping node closes its port before it exits, and would remain the Raft leader in between. */
     @Test
     void aLeaderThatIsStoppedHandsOverFirst() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
-        eventually(() -> { // again, if this JVM stood still
+        eventually(() -> { // retries after a JVM pause
             leader.leaveLead();
             return leader(nodes) != leader && leader.report().getRole().equals("follower") ? true : null;
         });

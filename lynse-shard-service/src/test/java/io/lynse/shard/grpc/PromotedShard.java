@@ -44,7 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A shard over a real channel, engine and disk, promoted to epoch 1, and the calls that its tests make. Collection 7 holds 2-d vectors under FLAT-IP. */
+/** Base class for tests of a shard with a real channel, engine and disk, promoted in epoch 1. Collection 7 holds 2-dimensional vectors with FLAT-IP. */
 abstract class PromotedShard {
 
     static final long COLLECTION = 7;

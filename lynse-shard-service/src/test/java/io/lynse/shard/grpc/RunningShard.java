@@ -51,21 +51,21 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** A shard's engine and gRPC listener on a free port, and a caller of it. */
+/** A shard's engine and gRPC listener on a free port, with a client for it. */
 final class RunningShard implements AutoCloseable {
 
     static final String URI = "http://shard:7638";
     static final String GROUP = "sg0";
 
     static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // of every test over it
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // applies to all tests that use this class
     }
 
     final Engine engine;
     final NodeMembership membership;
     final MemberDriver member;
     final MetadataOwner owner;
-    /** Of what lies on the heap: all that these tests send is small. */
+    /** The heap budget. All requests of these tests are small enough to be on the heap. */
     final MemoryBudget budget;
     final GrpcServer server;
     final ManagedChannel channel;
@@ -76,8 +76,10 @@ final class RunningShard implements AutoCloseable {
     }
 
     /**
-     * @param keys    of the node
-     * @param sentKey of the caller
+     * Starts a shard with API keys.
+     *
+     * @param keys the keys that the node accepts
+     * @param sentKey the key that the client sends, or null
      */
     static RunningShard open(Path directory, ApiKeys keys, @Nullable String sentKey) throws IOException {
         return new RunningShard(directory, keys, sentKey, new GrpcSettings(true, 0, null), DataSize.ofMegabytes(64));
@@ -115,7 +117,7 @@ final class RunningShard implements AutoCloseable {
         return ShardGrpc.newStub(keyed()).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
-    /** Makes this node the primary of its group in that epoch. */
+    /** Makes this node the primary of its group in the given epoch. */
     ProbeReply promote(long epoch) {
         return probe(view(epoch, epoch));
     }
@@ -162,7 +164,11 @@ final class RunningShard implements AutoCloseable {
         return WriteHeader.newBuilder().setFence(fence(epoch)).setEntryType(type).setEntryVersion(version).setEntryBytes(bytes).build();
     }
 
-    /** @throws io.grpc.StatusRuntimeException as the node answered */
+    /**
+     * Sends a write as a header and data chunks.
+     *
+     * @throws io.grpc.StatusRuntimeException the node's error
+     */
     WriteReply write(@Nullable WriteHeader header, List<ByteString> data) {
         return write(out -> {
             if (header != null) out.onNext(WriteChunk.newBuilder().setHeader(header).build());
@@ -177,7 +183,7 @@ final class RunningShard implements AutoCloseable {
         return reply.all().getFirst();
     }
 
-    /** The bytes of an answer that came in chunks. */
+    /** Concatenates the chunks of a response. */
     static ByteString join(Iterator<Chunk> chunks) {
         var bytes = ByteString.newOutput();
         chunks.forEachRemaining(chunk -> {
@@ -206,7 +212,7 @@ final class RunningShard implements AutoCloseable {
         engine.close();
     }
 
-    /** Everything a stream answered. */
+    /** Collects all messages of a response stream. */
     static final class Collector<T> implements StreamObserver<T> {
 
         private final List<T> values = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Whom a shard obeys: the epoch that it leads, the newest lease of the coordinators, its own cluster. */
+/** Tests fencing by primary epoch, coordinator lease and cluster id. */
 class ShardFencingIT extends PromotedShard {
 
     @Test
@@ -48,7 +48,7 @@ class ShardFencingIT extends PromotedShard {
 
     @Test
     void aLaterEpochThanTheViewsIsNotServedAndNotForgotten() throws IOException {
-        var notYet = new LynseError.NotPrimary(new ShardGroupId("sg0"), "a view of epoch 6 is not adopted yet");
+        var notYet = new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node has not adopted a view of epoch 6 yet");
         assertRefused(() -> add(6, List.of(RowId.of(1)), new float[][] {{1, 0}}), notYet);
         assertRefused(() -> add(1, List.of(RowId.of(1)), new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(1), new Epoch(6)));
         restart();
@@ -66,9 +66,9 @@ class ShardFencingIT extends PromotedShard {
         assertThat(restarted.getCanLead()).isFalse();
         assertThat(restarted.getRole()).isEqualTo("primary");
         assertThat(restarted.getLedEpoch()).isEqualTo(1);
-        assertThat(restarted.getTrouble()).contains("promoted anew");
+        assertThat(restarted.getTrouble()).contains("must be promoted again");
         assertThat(describe(1).getRows()).isEqualTo(1);
-        assertRefused(() -> add(1, List.of(RowId.of(2)), new float[][] {{1, 0}}), new LynseError.NotPrimary(new ShardGroupId("sg0"), "it was restarted and must be promoted anew"));
+        assertRefused(() -> add(1, List.of(RowId.of(2)), new float[][] {{1, 0}}), new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node was restarted and must be promoted again"));
 
         ProbeReply promoted = shard.promote(2);
         assertThat(promoted.getCanLead()).isTrue();
@@ -89,7 +89,7 @@ class ShardFencingIT extends PromotedShard {
         assertThat(add(1, List.of(RowId.of(1)), new float[][] {{1, 0}}).hasRows()).isTrue();
     }
 
-    /** It was paused, and what it had decided to send is sent when it wakes up. */
+    /** The old leader was paused, and sends its pending request when it resumes. */
     @Test
     void whatAnEarlierLeaderOfTheCoordinatorsDecidedIsRefused() {
         ListCollectionsRequest listed = ListCollectionsRequest.newBuilder().setFence(fence(1).toBuilder().setUnderLease(6)).build();
@@ -98,13 +98,13 @@ class ShardFencingIT extends PromotedShard {
         assertThat(shard.stub().listCollections(listed).getDatabasesList()).contains("late");
         assertRefusedWith(LynseError.Conflict.class, () -> create(CreateDatabase.newBuilder().setDatabase("later").build(), 5));
         assertThat(shard.stub().listCollections(listed).getDatabasesList()).contains("late").doesNotContain("later");
-        // After a restart the probe that tells of the promotion tells the lease, too.
+        // After a restart, the probe that delivers the promotion also carries the lease.
         assertThat(create(CreateDatabase.newBuilder().setDatabase("now").build(), 6).getLsn()).isEqualTo(4);
         shard.stub().probe(ProbeRequest.newBuilder().setLeaseEpoch(7).build());
         assertRefusedWith(LynseError.Conflict.class, () -> create(CreateDatabase.newBuilder().setDatabase("later").build(), 6));
     }
 
-    /** It had a node at this one's address once. */
+    /** The other cluster once had a node at this address. */
     @Test
     void theLeaseOfAnotherClusterIsNoneHere() {
         assertThat(create(CreateDatabase.newBuilder().setDatabase("one").build(), 5).getLsn()).isEqualTo(3);
@@ -113,7 +113,7 @@ class ShardFencingIT extends PromotedShard {
         assertThat(create(CreateDatabase.newBuilder().setDatabase("two").build(), 5).getLsn()).isEqualTo(4);
     }
 
-    /** Its replica is away, and nobody can be asked to leave it out. */
+    /** The replica is down, and there is no metadata owner to remove it from the in-sync set. */
     @Test
     void theNextLeaderSeesNoListThatLacksWhatMayStillBeCommitted() {
         var gone = Replica.newBuilder().setMember(MemberRef.newBuilder().setUri("http://127.0.0.1:1").setNodeId("gone")).setState("active");
@@ -130,7 +130,7 @@ class ShardFencingIT extends PromotedShard {
 
         var listed = ListCollectionsRequest.newBuilder().setFence(fence(2).toBuilder().setUnderLease(6)).build();
         assertThatThrownBy(() -> shard.stub().withDeadlineAfter(2, TimeUnit.SECONDS).listCollections(listed)).isInstanceOf(StatusRuntimeException.class);
-        shard.probe(view(3, 3)); // the replica is left out
+        shard.probe(view(3, 3)); // removes the replica from the group
         assertThat(shard.stub().listCollections(listed.toBuilder().setFence(fence(3).toBuilder().setUnderLease(6)).build()).getDatabasesList()).contains("late");
     }
 

@@ -59,7 +59,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.unit.DataSize;
 
-/** The data path. */
+/** Tests reads and writes through the gRPC data path. */
 class ShardServiceIT extends PromotedShard {
 
     @Test
@@ -124,7 +124,7 @@ class ShardServiceIT extends PromotedShard {
         assertThat(describe(1).getRows()).isEqualTo(1);
     }
 
-    /** Its coordinator may have been cut off meanwhile. Newer writes of the same rows would be undone. */
+    /** The coordinator may have been partitioned in the meantime. Applying the retry would undo newer writes to the same rows. */
     @Test
     void aWriteThatComesAgainAfterTooManyOthersIsNotDone() {
         ByteString change = UpdateCollection.newBuilder().setCollectionId(COLLECTION).setDescription("new").build().toByteString();
@@ -164,7 +164,7 @@ class ShardServiceIT extends PromotedShard {
         var request = BatchSearchRequest.newBuilder().setFence(readFence(1)).setQueries(queries).setDimension(dimension).setVectors(ByteString.copyFrom(data.slice(0, queries * dimension * Float.BYTES))).setOptions(SearchOptions.newBuilder().setCollectionId(8).setK(0)).build();
         BatchSearchReply reply = batchSearch(request.toByteString());
         assertThat(reply.getResultsCount()).isEqualTo(queries);
-        await().until(() -> shard.budget.taken() == 0); // given back right after the answer
+        await().until(() -> shard.budget.taken() == 0); // released just after the response
     }
 
     @Test
@@ -198,7 +198,7 @@ class ShardServiceIT extends PromotedShard {
             out.onCompleted();
         }));
         assertThat(shard.engine.lastLsn().value()).isEqualTo(before);
-        await().until(() -> shard.budget.taken() == 0); // given back right after the answer
+        await().until(() -> shard.budget.taken() == 0); // released just after the response
     }
 
     @Test
@@ -218,7 +218,7 @@ class ShardServiceIT extends PromotedShard {
         shard.promoteAfterRestart(2);
         assertRefused(() -> shard.write(header(2, EntryType.WRITE_ROWS_VALUE, 1, 70_000), List.of()), new LynseError.PayloadTooLarge(70_000, 65_536));
         assertRefusedWith(LynseError.PayloadTooLarge.class, () -> batchSearch(ByteString.copyFrom(new byte[70_000])));
-        await().until(() -> shard.budget.taken() == 0); // given back right after the answer
+        await().until(() -> shard.budget.taken() == 0); // released just after the response
     }
 
     @Test

@@ -61,7 +61,7 @@ class LeaseGateTest {
         assertConflict(() -> change(FIRST, done()));
     }
 
-    /** Else the next one's list could lack what is applied right behind it. */
+    /** Otherwise the next leader's listing could miss a change that is applied just after it. */
     @Test
     void theNextOneLooksWhenWhatTheEarlierOneBeganIsOver() throws InterruptedException {
         var open = new CompletableFuture<String>();
@@ -70,12 +70,12 @@ class LeaseGateTest {
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
         Thread looking = Thread.ofVirtual().start(() -> gate.look(NEXT, at(60)));
         assertConflict(() -> change(FIRST, done()));
-        open.completeExceptionally(new IllegalStateException("refused"));
+        open.completeExceptionally(new IllegalStateException("rejected"));
         looking.join();
         assertThat(change(NEXT, done())).isCompleted();
     }
 
-    /** It is over for whoever asked, lies in the log, and may be committed. */
+    /** The change has ended for its caller, but is in the log and may still be committed. */
     @Test
     void aChangeOfUnknownOutcomeIsDecidedBeforeTheNextOneLooks() {
         last.set(8);
@@ -83,14 +83,14 @@ class LeaseGateTest {
                 .hasCauseInstanceOf(LynseException.class);
         assertThatThrownBy(() -> gate.look(NEXT, at(0)))
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class))
-                .hasMessageContaining("up to 8");
-        assertThat(change(NEXT, done())).as("it comes behind it in the log").isCompleted();
+                .hasMessageContaining("up to LSN 8");
+        assertThat(change(NEXT, done())).as("a change follows it in the log and need not wait").isCompleted();
         var looking = CompletableFuture.runAsync(() -> gate.look(NEXT, at(60)));
         applied.set(8);
         looking.join();
     }
 
-    /** Else a busy group would never be seen. */
+    /** Otherwise a read on a busy group would never finish. */
     @Test
     void whatComesWhileItLooksIsNotWaitedFor() {
         var end = new AtomicLong(7);
@@ -98,7 +98,7 @@ class LeaseGateTest {
         assertThat(end).hasValueLessThan(20);
     }
 
-    /** A primary that was followed by another has a tail that never happened. */
+    /** A deposed primary truncates the uncommitted tail of its log. */
     @Test
     void nobodyWaitsForWhatWasCutOff() {
         var asked = new AtomicInteger();
@@ -109,8 +109,8 @@ class LeaseGateTest {
     @Test
     void aChangeThatDoesNotBeginKeepsNobodyOut() {
         assertThatThrownBy(() -> gate.change(FIRST, at(0), () -> {
-            throw new IllegalStateException("no room");
-        })).hasMessage("no room");
+            throw new IllegalStateException("failed to start");
+        })).hasMessage("failed to start");
         gate.look(NEXT, at(0));
     }
 
@@ -138,6 +138,6 @@ class LeaseGateTest {
 
     private static void assertConflict(ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Conflict.class))
-                .hasMessageContaining("lease 5 was followed by lease 6");
+                .hasMessageContaining("lease 5 was superseded by lease 6");
     }
 }

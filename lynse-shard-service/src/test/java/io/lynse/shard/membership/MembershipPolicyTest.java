@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** DESIGN 4, invariants 3 and 8, and rules 1, 6, 10 and 12 of the model-checked specification, as tables. */
+/** Table tests for rules 1, 6, 10 and 12 of docs/internals/replication-model.md. */
 class MembershipPolicyTest {
 
     // Group sg0 of cluster c: this node is "me" at http://me, the other member is "you" at http://you.
@@ -33,26 +33,26 @@ class MembershipPolicyTest {
 
     static final List<Arguments> VIEWS = List.of(
             arguments("the first view makes a primary",              alone(0, 0),              mine(1, 10), Outcome.LEADS, 1L),
-            arguments("or a replica",                                alone(0, 0),              yours(1, 10), Outcome.FOLLOWS, 1L),
-            arguments("an id that is not known yet is this node's",  alone(0, 0),              view("c", "sg0", 1, 10, "http://me", null), Outcome.LEADS, 1L),
-            arguments("another node id at this address does not lead", alone(0, 0),            view("c", "sg0", 1, 10, "http://me", "before"), Outcome.FOLLOWS, 1L),
-            arguments("this node id at another address neither",     alone(0, 0),              view("c", "sg0", 1, 10, "http://you", "me"), Outcome.FOLLOWS, 1L),
-            arguments("what it led on its own it does not lead again", alone(3, 3),            mine(3, 10), Outcome.FOLLOWS, 3L),
-            arguments("a cluster that starts below waits",           alone(3, 3),              mine(2, 10), Outcome.KEEPS, 3L),
-            arguments("a restarted primary keeps its view and waits", restarted(mine(5, 10)),  mine(5, 10), Outcome.KEEPS, 5L),
-            arguments("and a newer meta epoch does not help it",     restarted(mine(5, 10)),   mine(5, 11), Outcome.FOLLOWS, 5L),
-            arguments("promoted anew it leads",                      restarted(mine(5, 10)),   mine(6, 11), Outcome.LEADS, 6L),
-            arguments("a newer meta epoch leaves a primary leading", leading(mine(5, 10)),     mine(5, 11), Outcome.LEADS, 5L),
-            arguments("the same view brings nothing",                leading(mine(5, 10)),     mine(5, 10), Outcome.KEEPS, 5L),
-            arguments("an older meta epoch neither",                 leading(mine(5, 10)),     yours(5, 9), Outcome.KEEPS, 5L),
-            arguments("a later epoch deposes",                       leading(mine(5, 10)),     yours(6, 11), Outcome.FOLLOWS, 6L),
-            arguments("also with an older meta epoch",               leading(mine(5, 10)),     yours(6, 9), Outcome.FOLLOWS, 6L),
-            arguments("an earlier epoch with a later meta epoch is old", leading(mine(5, 10)), yours(4, 99), Outcome.KEEPS, 5L),
+            arguments("the first view makes a replica",                                alone(0, 0),              yours(1, 10), Outcome.FOLLOWS, 1L),
+            arguments("a member without a node id matches by address",  alone(0, 0),              view("c", "sg0", 1, 10, "http://me", null), Outcome.LEADS, 1L),
+            arguments("another node id at this address is not this node", alone(0, 0),            view("c", "sg0", 1, 10, "http://me", "before"), Outcome.FOLLOWS, 1L),
+            arguments("this node id at another address is not this node",     alone(0, 0),              view("c", "sg0", 1, 10, "http://you", "me"), Outcome.FOLLOWS, 1L),
+            arguments("an epoch led while standalone is not led again", alone(3, 3),            mine(3, 10), Outcome.FOLLOWS, 3L),
+            arguments("a first view below the seen epoch is ignored",           alone(3, 3),              mine(2, 10), Outcome.KEEPS, 3L),
+            arguments("a restarted primary ignores its old view", restarted(mine(5, 10)),  mine(5, 10), Outcome.KEEPS, 5L),
+            arguments("a newer meta epoch does not promote a restarted primary",     restarted(mine(5, 10)),   mine(5, 11), Outcome.FOLLOWS, 5L),
+            arguments("a restarted primary leads after a new promotion",                      restarted(mine(5, 10)),   mine(6, 11), Outcome.LEADS, 6L),
+            arguments("a primary keeps leading under a newer meta epoch", leading(mine(5, 10)),     mine(5, 11), Outcome.LEADS, 5L),
+            arguments("the same view is ignored",                leading(mine(5, 10)),     mine(5, 10), Outcome.KEEPS, 5L),
+            arguments("an older meta epoch is ignored",                 leading(mine(5, 10)),     yours(5, 9), Outcome.KEEPS, 5L),
+            arguments("a later epoch deposes the primary",                       leading(mine(5, 10)),     yours(6, 11), Outcome.FOLLOWS, 6L),
+            arguments("a later epoch deposes the primary despite an older meta epoch",               leading(mine(5, 10)),     yours(6, 9), Outcome.FOLLOWS, 6L),
+            arguments("an earlier epoch is ignored despite a later meta epoch", leading(mine(5, 10)), yours(4, 99), Outcome.KEEPS, 5L),
             arguments("a replica is promoted",                       following(yours(5, 10)),  mine(6, 11), Outcome.LEADS, 6L),
-            arguments("not below what a request told it",            seen(8, yours(5, 10)),    mine(7, 11), Outcome.KEEPS, 8L),
-            arguments("but in the very epoch it was told",           seen(8, yours(5, 10)),    mine(8, 11), Outcome.LEADS, 8L),
-            arguments("another cluster's view is refused",           leading(mine(5, 10)),     view("d", "sg0", 9, 99, "http://me", "me"), Outcome.REFUSES, 5L),
-            arguments("another group's too",                         leading(mine(5, 10)),     view("c", "sg1", 9, 99, "http://me", "me"), Outcome.REFUSES, 5L));
+            arguments("a promotion below the seen epoch is ignored",            seen(8, yours(5, 10)),    mine(7, 11), Outcome.KEEPS, 8L),
+            arguments("a promotion in the seen epoch is adopted",           seen(8, yours(5, 10)),    mine(8, 11), Outcome.LEADS, 8L),
+            arguments("a view of another cluster is rejected",           leading(mine(5, 10)),     view("d", "sg0", 9, 99, "http://me", "me"), Outcome.REFUSES, 5L),
+            arguments("a view of another group is rejected",                         leading(mine(5, 10)),     view("c", "sg1", 9, 99, "http://me", "me"), Outcome.REFUSES, 5L));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("VIEWS")
@@ -66,20 +66,20 @@ class MembershipPolicyTest {
         };
         assertThat(outcome).isEqualTo(expected);
         assertThat(next.standing().seen()).isEqualTo(new Epoch(seen));
-        if (outcome == Outcome.LEADS) assertThat(next.standing().led()).as("led is kept beside what is led").isEqualTo(view.primaryEpoch());
+        if (outcome == Outcome.LEADS) assertThat(next.standing().led()).as("the led epoch is recorded").isEqualTo(view.primaryEpoch());
     }
 
     @Test
     void aNodeWithCollectionsOfItsOwnDoesNotBecomeAMember() {
         assertThat(MembershipPolicy.onView(alone(0, 0), mine(1, 10), "http://me", true)).isInstanceOf(ViewDecision.Refuse.class);
         assertThat(MembershipPolicy.onView(leading(mine(5, 10)), mine(5, 11), "http://me", true))
-                .as("a member's collections are the cluster's").isInstanceOf(ViewDecision.Adopt.class);
+                .as("a member's collections belong to the cluster").isInstanceOf(ViewDecision.Adopt.class);
     }
 
     @Test
     void aDirectoryAtAnotherAddressIsNotTheMember() {
         assertThat(MembershipPolicy.onView(leading(mine(5, 10)), mine(6, 11), "http://copy", false))
-                .isEqualTo(new ViewDecision.Refuse("this data directory belongs to the member at http://me, not to one at http://copy"));
+                .isEqualTo(new ViewDecision.Refuse("this data directory belongs to the member at http://me, not to a member at http://copy"));
     }
 
     @Test
@@ -87,24 +87,24 @@ class MembershipPolicyTest {
         assertThat(MembershipPolicy.onView(restarted(mine(5, 10)), view("c", "sg0", 6, 11, "http://moved", "me"), "http://moved", false))
                 .isInstanceOfSatisfying(ViewDecision.Adopt.class, adopted -> assertThat(adopted.next().leads(new Epoch(6))).isTrue());
         assertThat(MembershipPolicy.onView(restarted(mine(5, 10)), view("c", "sg0", 6, 11, "http://moved", null), "http://moved", false))
-                .as("somebody at that address is not this node").isInstanceOf(ViewDecision.Refuse.class);
+                .as("a member without a node id does not prove the move").isInstanceOf(ViewDecision.Refuse.class);
     }
 
     static final NotPrimary NO_VIEW = notPrimary("this node has not adopted a view of any shard group");
-    static final NotPrimary RESTARTED = notPrimary("it was restarted and must be promoted anew");
+    static final NotPrimary RESTARTED = notPrimary("this node was restarted and must be promoted again");
 
     static final List<Arguments> FENCES = List.of(
             arguments("the primary writes in its epoch",       leading(mine(5, 10)),    5L, Purpose.WRITE, serve(5)),
-            arguments("and reads",                             leading(mine(5, 10)),    5L, Purpose.READ, serve(5)),
-            arguments("an earlier epoch is over",              leading(mine(5, 10)),    4L, Purpose.WRITE, refuse(new StaleEpoch(new Epoch(4), new Epoch(5)))),
-            arguments("for reads too",                         leading(mine(5, 10)),    4L, Purpose.READ, refuse(new StaleEpoch(new Epoch(4), new Epoch(5)))),
-            arguments("a replica refuses",                     following(yours(5, 10)), 5L, Purpose.READ, refuse(notPrimary("the primary is http://you"))),
-            arguments("a restarted primary does not write",    restarted(mine(5, 10)),  5L, Purpose.WRITE, refuse(RESTARTED)),
-            arguments("but is read",                           restarted(mine(5, 10)),  5L, Purpose.READ, serve(5)),
+            arguments("the primary serves reads in its epoch",                             leading(mine(5, 10)),    5L, Purpose.READ, serve(5)),
+            arguments("a write with an old epoch is rejected",              leading(mine(5, 10)),    4L, Purpose.WRITE, refuse(new StaleEpoch(new Epoch(4), new Epoch(5)))),
+            arguments("a read with an old epoch is rejected",                         leading(mine(5, 10)),    4L, Purpose.READ, refuse(new StaleEpoch(new Epoch(4), new Epoch(5)))),
+            arguments("a replica rejects the request",                     following(yours(5, 10)), 5L, Purpose.READ, refuse(notPrimary("the primary is http://you"))),
+            arguments("a restarted primary rejects writes",    restarted(mine(5, 10)),  5L, Purpose.WRITE, refuse(RESTARTED)),
+            arguments("a restarted primary serves reads",                           restarted(mine(5, 10)),  5L, Purpose.READ, serve(5)),
             arguments("without a view nothing is served",      alone(0, 0),             1L, Purpose.READ, refuse(NO_VIEW)),
-            arguments("not even its own epoch",                claimed(),               1L, Purpose.WRITE, refuse(NO_VIEW)),
-            arguments("what a request told stays told",        seen(8, mine(5, 10)),    7L, Purpose.READ, refuse(new StaleEpoch(new Epoch(7), new Epoch(8)))),
-            arguments("and is not served without its view",    seen(8, mine(5, 10)),    8L, Purpose.READ, refuse(notPrimary("a view of epoch 8 is not adopted yet"))));
+            arguments("a standalone node rejects a fence with its own epoch",                claimed(),               1L, Purpose.WRITE, refuse(NO_VIEW)),
+            arguments("an epoch learned from a request fences older epochs",        seen(8, mine(5, 10)),    7L, Purpose.READ, refuse(new StaleEpoch(new Epoch(7), new Epoch(8)))),
+            arguments("an epoch is not served until its view is adopted",    seen(8, mine(5, 10)),    8L, Purpose.READ, refuse(notPrimary("this node has not adopted a view of epoch 8 yet"))));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("FENCES")
@@ -115,7 +115,7 @@ class MembershipPolicyTest {
     @Test
     void aLaterEpochMakesAPrimaryStepDown() {
         var decision = MembershipPolicy.onFence(leading(mine(5, 10)), new Fence(SG0, new Epoch(6)), Purpose.READ);
-        assertThat(decision).isEqualTo(new FenceDecision.StepDown(seen(6, mine(5, 10)), notPrimary("a view of epoch 6 is not adopted yet")));
+        assertThat(decision).isEqualTo(new FenceDecision.StepDown(seen(6, mine(5, 10)), notPrimary("this node has not adopted a view of epoch 6 yet")));
     }
 
     @Test
@@ -133,13 +133,13 @@ class MembershipPolicyTest {
     }
 
     static final List<Arguments> REPORTS = List.of(
-            arguments("alone",              alone(0, 0),             new Report(Role.STANDALONE, false, "it has not adopted a view")),
+            arguments("standalone",              alone(0, 0),             new Report(Role.STANDALONE, false, "this node has not adopted a view")),
             arguments("leading",            leading(mine(5, 10)),    new Report(Role.PRIMARY, true, "")),
-            arguments("restarted",          restarted(mine(5, 10)),  new Report(Role.PRIMARY, false, "it was restarted and must be promoted anew")),
-            arguments("superseded",         seen(8, mine(5, 10)),    new Report(Role.PRIMARY, false, "epoch 8 supersedes its view's")),
+            arguments("restarted",          restarted(mine(5, 10)),  new Report(Role.PRIMARY, false, "this node was restarted and must be promoted again")),
+            arguments("superseded",         seen(8, mine(5, 10)),    new Report(Role.PRIMARY, false, "epoch 8 supersedes the epoch of this node's view")),
             arguments("following",          following(yours(5, 10)), new Report(Role.REPLICA, false, "")),
             arguments("swapped disk",       following(view("c", "sg0", 5, 10, "http://me", "before")),
-                    new Report(Role.REPLICA, false, "the view expects node before at this address, this is node me")));
+                    new Report(Role.REPLICA, false, "the view expects node before at this address, but this is node me")));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("REPORTS")
@@ -167,7 +167,7 @@ class MembershipPolicyTest {
         return Situation.started(ME, new Standing(new Place(view, "http://me"), view.primaryEpoch(), Epoch.NONE));
     }
 
-    /** A member that a request told of a later epoch. */
+    /** Returns a member that has learned of a later epoch from a request. */
     private static Situation seen(long epoch, GroupView view) {
         Epoch led = view.primary().uri().equals("http://me") ? view.primaryEpoch() : Epoch.NONE;
         return Situation.started(ME, new Standing(new Place(view, "http://me"), new Epoch(epoch), led));

@@ -29,7 +29,7 @@ class NodeMembershipIT {
         NodeMembership node = open();
         node.become(member(new Epoch(5)));
         assertThat(onDisk()).isEqualTo(member(new Epoch(5)).standing()).isEqualTo(node.situation().standing());
-        assertThat(open().situation()).as("a restart remembers its place and leads nothing").isEqualTo(Situation.started(ME, node.situation().standing()));
+        assertThat(open().situation()).as("a restart keeps the assignment but leads no epoch").isEqualTo(Situation.started(ME, node.situation().standing()));
     }
 
     @Test

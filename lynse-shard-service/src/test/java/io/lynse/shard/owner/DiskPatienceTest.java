@@ -12,20 +12,20 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class DiskPatienceTest {
 
-    /** What one look shows: where the log ends, and where it ends on disk. */
+    /** One poll: the last log index and the last fsynced index. */
     record Look(long last, long forced) {}
 
     static final Look IDLE = new Look(7, 7);
     static final Look WAITING = new Look(8, 7);
 
     static final List<Arguments> TABLE = List.of(
-            arguments("nothing waits", times(100, IDLE), false),
-            arguments("an entry waits for too long", then(List.of(IDLE), times(DiskPatience.LOOKS_MAX, WAITING)), true),
-            arguments("not quite", then(List.of(IDLE), times(DiskPatience.LOOKS_MAX - 1, WAITING)), false),
-            arguments("further ones come meanwhile", then(List.of(IDLE), times(DiskPatience.LOOKS_MAX - 1, WAITING), List.of(new Look(9, 7))), true),
-            arguments("whoever begins to lead while its disk hangs is looked at once more", times(DiskPatience.LOOKS_MAX, WAITING), false),
-            arguments("a slow disk gets something done", then(times(DiskPatience.LOOKS_MAX, WAITING), times(DiskPatience.LOOKS_MAX, new Look(9, 8))), false),
-            arguments("the disk answered at last", then(times(50, WAITING), List.of(new Look(8, 8))), false));
+            arguments("no entry is waiting", times(100, IDLE), false),
+            arguments("an entry waits too long", then(List.of(IDLE), times(DiskPatience.LOOKS_MAX, WAITING)), true),
+            arguments("an entry waits one poll less than the limit", then(List.of(IDLE), times(DiskPatience.LOOKS_MAX - 1, WAITING)), false),
+            arguments("new entries do not reset the count", then(List.of(IDLE), times(DiskPatience.LOOKS_MAX - 1, WAITING), List.of(new Look(9, 7))), true),
+            arguments("the first poll of a new leader does not count", times(DiskPatience.LOOKS_MAX, WAITING), false),
+            arguments("a slow disk makes progress", then(times(DiskPatience.LOOKS_MAX, WAITING), times(DiskPatience.LOOKS_MAX, new Look(9, 8))), false),
+            arguments("the disk recovers", then(times(50, WAITING), List.of(new Look(8, 8))), false));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class OwnerSettingsTest {
 
-    /** Ratis has one setting for both: how long a leader that stepped down asks for no votes, though it may be the one with the longest log, and the pause that it steps down for. */
+    /** Ratis uses one setting for two things: how long a leader that stepped down waits before it requests votes, although it may have the longest log, and the process pause after which a leader steps down. */
     @Test
     void aLeaderOutlastsAPauseAndStandsAgainSoon() {
         var properties = OwnerSettings.DEFAULT.properties(Path.of("metadata"));

@@ -16,16 +16,16 @@ import org.junit.jupiter.params.provider.FieldSource;
 class OwnerStepsTest {
 
     static final List<Arguments> WAYS = List.of(
-            arguments("nothing to do, in whatever order", "a b c", "c b a", List.of()),
-            arguments("one becomes three by way of two", "a", "a b c", List.of("a b", "a b c")),
+            arguments("the same owners in another order need no step", "a b c", "c b a", List.of()),
+            arguments("one owner grows to three through two", "a", "a b c", List.of("a b", "a b c")),
             arguments("three become one", "a b c", "a", List.of("a c", "a")),
-            arguments("a wiped disk is another node, and takes the old one's place", "a b c", "a b d", List.of("a b d")),
+            arguments("a node with a wiped disk replaces its old identity", "a b c", "a b d", List.of("a b d")),
             arguments("all three move, one after the other", "a b c", "d e f", List.of("b c d", "c d e", "d e f")),
-            arguments("the only owner stays until the next one is there", "a", "b", List.of("a b", "b")),
-            arguments("a new address: out, then in", "a b c", "a b c@9", List.of("a b", "a b c@9")));
+            arguments("the only owner stays until its replacement is added", "a", "b", List.of("a b", "b")),
+            arguments("an address change is a removal and an addition", "a b c", "a b c@9", List.of("a b", "a b c@9")));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("WAYS")
+    @FieldSource("TRANSITIONS")
     void leadsFromOneSetToTheOther(String why, String current, String wanted, List<String> steps) {
         var taken = new ArrayList<List<Owner>>();
         List<Owner> now = owners(current);
@@ -44,8 +44,8 @@ class OwnerStepsTest {
 
     @Test
     void refusesWhatCannotBe() {
-        assertThatThrownBy(() -> OwnerSteps.next(owners("a"), List.of(), "a")).hasMessageContaining("there must be an owner");
-        assertThatThrownBy(() -> OwnerSteps.next(owners("a"), owners("b b@2"), "a")).hasMessageContaining("named twice");
+        assertThatThrownBy(() -> OwnerSteps.next(owners("a"), List.of(), "a")).hasMessageContaining("there must be at least one owner");
+        assertThatThrownBy(() -> OwnerSteps.next(owners("a"), owners("b b@2"), "a")).hasMessageContaining("listed twice");
         assertThatThrownBy(() -> OwnerSteps.next(owners("a"), owners("a@2"), "a")).hasMessageContaining("cannot change its address");
     }
 

@@ -19,19 +19,19 @@ class SuccessionTest {
     private static final List<String> THREE = List.of("a", "b", "c");
     private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");
 
-    // a leads; b is asked what it does.
+    // Owner a is the leader, and owner b decides.
     static final List<Arguments> TABLE = List.of(
-            arguments("the other one is refused, too", THREE, Map.of("c", missed(3, 40)), Step.STAND),
-            arguments("the other one hears the leader: only the way from here is cut", THREE, Map.of("c", new Word(false, new End(0, 0))), Step.WAIT),
-            arguments("the other one is silent", THREE, Map.of(), Step.WAIT),
-            arguments("the other one has more entries", THREE, Map.of("c", missed(3, 41)), Step.LEAVE_TO_ANOTHER),
-            arguments("the other one has entries of a later term", THREE, Map.of("c", missed(4, 1)), Step.LEAVE_TO_ANOTHER),
-            arguments("the other one has fewer entries", THREE, Map.of("c", missed(2, 99)), Step.STAND),
+            arguments("the other follower is refused too", THREE, Map.of("c", missed(3, 40)), Step.STAND),
+            arguments("the other follower reaches the leader, so only this link is down", THREE, Map.of("c", new Word(false, new End(0, 0))), Step.WAIT),
+            arguments("the other follower is unresponsive", THREE, Map.of(), Step.WAIT),
+            arguments("the other follower has more entries", THREE, Map.of("c", missed(3, 41)), Step.LEAVE_TO_ANOTHER),
+            arguments("the other follower has entries of a later term", THREE, Map.of("c", missed(4, 1)), Step.LEAVE_TO_ANOTHER),
+            arguments("the other follower has an older log", THREE, Map.of("c", missed(2, 99)), Step.STAND),
             arguments("three of five are refused", FIVE, Map.of("c", missed(3, 40), "d", missed(3, 7), "e", new Word(false, END)), Step.STAND),
             arguments("two of five are refused", FIVE, Map.of("c", missed(3, 40), "d", new Word(false, END)), Step.WAIT),
-            arguments("two owners: without the leader there is no majority", List.of("a", "b"), Map.of(), Step.WAIT),
-            arguments("a word of somebody who is no owner counts for nothing", THREE, Map.of("x", missed(3, 40)), Step.WAIT),
-            arguments("this node is no owner any more", List.of("a", "c", "d"), Map.of("c", missed(1, 1), "d", missed(1, 1)), Step.WAIT));
+            arguments("two owners have no quorum without the leader", List.of("a", "b"), Map.of(), Step.WAIT),
+            arguments("a report from a non-owner is ignored", THREE, Map.of("x", missed(3, 40)), Step.WAIT),
+            arguments("this node is no longer an owner", List.of("a", "c", "d"), Map.of("c", missed(1, 1), "d", missed(1, 1)), Step.WAIT));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

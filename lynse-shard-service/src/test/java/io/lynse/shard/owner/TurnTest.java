@@ -17,25 +17,25 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class TurnTest {
 
-    /** What a and c say, asked by b; whether it may go, and who could lead in its place. */
+    /** The states of owners a and c as seen by b, whether b may stop, and its possible successors. */
     static final List<Arguments> ANSWERS = List.of(
             arguments("all others stay", "follows", "leads", true, "ac"),
-            arguments("the first in order waits, too", "waits", "leads", false, "ac"),
-            arguments("one behind this one in order waits", "leads", "waits", true, "ac"),
-            arguments("one goes", "leads", "goes", false, "a"),
-            arguments("one does not answer", "", "leads", false, "c"),
-            arguments("one has just started, and hears no leader", "elects", "leads", false, "c"),
-            arguments("Raft has ended on one", "closed", "leads", false, "c"));
+            arguments("an owner with a lower id is waiting too", "waits", "leads", false, "ac"),
+            arguments("an owner with a higher id is waiting", "leads", "waits", true, "ac"),
+            arguments("another owner is stopping", "leads", "goes", false, "a"),
+            arguments("another owner is unresponsive", "", "leads", false, "c"),
+            arguments("another owner has just started and has no leader", "elects", "leads", false, "c"),
+            arguments("Raft has stopped on another owner", "closed", "leads", false, "c"));
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("ANSWERS")
+    @FieldSource("CASES")
     void anOwnerLeavesWhenTheOthersGoOnWithoutIt(String why, String a, String c, boolean goes, String heirs) {
         Map<Owner, Optional<OwnerReport>> answers = answers(a, c);
         assertThat(Turn.hasCome(OwnerReport.newBuilder().setNodeId("b").setDeparture(Departure.WAITS).build(), answers)).as(why).isEqualTo(goes);
     }
 
     @ParameterizedTest(name = "{0}")
-    @FieldSource("ANSWERS")
+    @FieldSource("CASES")
     void whoIsThereAndDoesNotGoCouldLead(String why, String a, String c, boolean goes, String heirs) {
         assertThat(Turn.heirs(answers(a, c)).stream().map(Owner::getNodeId).collect(Collectors.joining())).as(why).isEqualTo(heirs);
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A primary's real log, and for whom it is kept. */
+/** Tests for which followers a primary's real log retains entries. */
 class FollowersTest {
 
     private static final NodeId LEFT = new NodeId("left");
@@ -23,7 +23,7 @@ class FollowersTest {
     @TempDir
     Path folder;
 
-    /** Nothing else ends that: the epoch may go on for weeks. */
+    /** Nothing else would release the entries, because an epoch can last for weeks. */
     @Test
     void theLogIsKeptForMembersAlone() {
         try (Engine engine = Engine.open(EngineSettings.of(folder).withWarmUp(false))) {
@@ -36,7 +36,7 @@ class FollowersTest {
             followers.keepOnly(List.of(new MemberImage("http://moved:1", STAYED)));
             assertThat(claims(engine)).contains(fromTheFirst(STAYED)).doesNotContain(fromTheFirst(LEFT));
             followers.register(left);
-            assertThat(claims(engine)).as("it is a member again").contains(fromTheFirst(LEFT));
+            assertThat(claims(engine)).as("the node has rejoined the group").contains(fromTheFirst(LEFT));
         }
     }
 

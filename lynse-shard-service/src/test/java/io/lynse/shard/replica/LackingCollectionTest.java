@@ -54,7 +54,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that finds the files of a collection damaged: while it leads, when it was restarted, and as a replica. */
+/** Tests a member that finds a corrupt collection, as the primary, as a restarted primary, and as a replica. */
 class LackingCollectionTest {
 
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
@@ -67,10 +67,10 @@ class LackingCollectionTest {
     Path folder;
 
     private final AtomicLong nanos = new AtomicLong();
-    private final MemberLoop loop = new MemberLoop(nanos::get); // not started: the test is its thread
+    private final MemberLoop loop = new MemberLoop(nanos::get); // not started; the test thread acts as the loop thread
     private Engine engine;
     private Refill refill;
-    @SuppressWarnings("NullAway.Init") // every test begins by start
+    @SuppressWarnings("NullAway.Init") // every test calls start first
     private RunningMember member;
 
     @BeforeEach
@@ -87,7 +87,7 @@ class LackingCollectionTest {
         assertThat(engine.health().damagedCollections()).hasSize(1);
         engine.log().commitBy(new CommitRule.WhenTold());
         refill = new Refill(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), (_, _) -> {
-            throw new AssertionError("no files are fetched");
+            throw new AssertionError("Unexpected snapshot fetch");
         }, new HybridClock(System::currentTimeMillis));
     }
 
@@ -112,7 +112,7 @@ class LackingCollectionTest {
         assertSaysSoAndKeepsIt();
     }
 
-    /** What its view calls active may be lost for good. */
+    /** A replica that the view lists as active may be permanently lost. */
     @Test
     void aRestartedPrimaryDoesTooAndLeadsOnWhenItIsPromoted() throws IOException {
         start(view(1, self(), OTHER), E1);
@@ -129,10 +129,10 @@ class LackingCollectionTest {
     void aReplicaGivesItsCopyUpOnlyWhenItHearsItsPrimary() throws IOException {
         start(view(1, OTHER, self()), Epoch.NONE);
         look();
-        assertThat(engine.storage().abandonment()).as("nobody was heard yet").isNull();
+        assertThat(engine.storage().abandonment()).as("no contact with the primary yet").isNull();
         nanos.addAndGet(Duration.ofSeconds(6).toNanos());
         look();
-        assertThat(engine.storage().abandonment()).as("it may have to take over").isNull();
+        assertThat(engine.storage().abandonment()).as("the replica may have to take over").isNull();
         assertThat(member.report().copy()).isEqualTo(CopyState.WHOLE);
         assertThat(member.report().trouble()).contains("db/c");
         member.received(OTHER, new Hello(new Fence(GROUP, E1), 1, self()));
@@ -140,7 +140,7 @@ class LackingCollectionTest {
         assertThat(engine.storage().abandonment()).extracting(GivenUp::state).isEqualTo(CopyState.DAMAGED);
     }
 
-    /** Its successor may be lost before it was ever heard. */
+    /** The new primary may fail before it ever contacts this node. */
     @Test
     void whoLedGivesItsCopyUpOnlyWhenItHearsItsSuccessor() throws IOException {
         start(view(1, self(), OTHER), E1);
@@ -165,7 +165,11 @@ class LackingCollectionTest {
         assertThat(engine.storage().abandonment()).isNull();
     }
 
-    /** @param led by this node, before it was restarted */
+    /**
+     * Starts the member.
+     *
+     * @param led the highest epoch in which this node was the primary before its restart
+     */
     private void start(GroupView known, Epoch led) throws IOException {
         ReplicatedLog log = engine.log();
         var found = new MemberLog.Found(log.firstLsn(), new EpochHistory(log.epochs()), log.appliedLsn(), Map.of(), Map.of());
@@ -202,7 +206,7 @@ class LackingCollectionTest {
         Files.write(commit, bytes);
     }
 
-    /** Takes nothing. */
+    /** A connection that is never ready to send. */
     private static final class BusyLine implements Peers.Line {
         @Override
         public boolean isReady() {
@@ -211,7 +215,7 @@ class LackingCollectionTest {
 
         @Override
         public void tell(MemberMessage message) {
-            throw new AssertionError("it is not ready");
+            throw new AssertionError("The connection is not ready");
         }
 
         @Override

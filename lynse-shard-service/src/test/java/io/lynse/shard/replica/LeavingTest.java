@@ -17,7 +17,7 @@ class LeavingTest {
     @Test
     void aNodeIsAbandonedWhenNoCoordinatorComesForLongerThanOneTakesToRestart() {
         passes(Duration.ofSeconds(29));
-        assertThat(leaving.isAbandoned()).as("just started, not seen yet").isFalse();
+        assertThat(leaving.isAbandoned()).as("just started and not probed yet").isFalse();
         leaving.probed();
         leaving.probed();
         passes(Duration.ofSeconds(29));
@@ -25,7 +25,7 @@ class LeavingTest {
         passes(Duration.ofSeconds(1));
         assertThat(leaving.isAbandoned()).isTrue();
         leaving.probed();
-        assertThat(leaving.isAbandoned()).as("one is back").isFalse();
+        assertThat(leaving.isAbandoned()).as("a coordinator is back").isFalse();
     }
 
     @Test
@@ -38,7 +38,7 @@ class LeavingTest {
         assertThat(leaving.isAbandoned()).isTrue();
     }
 
-    /** It comes with the stop's own timing, and says nothing of when the next one is due. */
+    /** The time between the start of the shutdown and that probe is not a real probe interval. */
     @Test
     void aProbeRightAfterTheStopDoesNotShortenTheWaitForTheNext() throws InterruptedException {
         passes(Duration.ofSeconds(10));
@@ -47,9 +47,9 @@ class LeavingTest {
         await().atMost(TIMEOUT).until(leaving::begun);
         leaving.probed();
         passes(Duration.ofSeconds(10));
-        assertThat(stopping.join(Duration.ofMillis(300))).as("another probe may come").isFalse();
+        assertThat(stopping.join(Duration.ofMillis(300))).as("another probe may still arrive").isFalse();
         passes(Duration.ofSeconds(10));
-        assertThat(stopping.join(Duration.ofMinutes(1))).as("nobody comes any more").isTrue();
+        assertThat(stopping.join(Duration.ofMinutes(1))).as("the probes have stopped").isTrue();
     }
 
     private void passes(Duration time) {

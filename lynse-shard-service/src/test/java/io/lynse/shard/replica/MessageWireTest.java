@@ -67,7 +67,7 @@ class MessageWireTest {
 
     @Test
     void whatNoMessageCanSayIsRefused() {
-        refused(MemberMessage.newBuilder().setFenced(MemberMessage.Fenced.getDefaultInstance()), "names its group");
+        refused(MemberMessage.newBuilder().setFenced(MemberMessage.Fenced.getDefaultInstance()), "has no fence");
         refused(message(1), "newer version");
         refused(message(-1).setFenced(MemberMessage.Fenced.getDefaultInstance()), "epoch");
         refused(frame(MemberMessage.EntryFrame.newBuilder().setEntryType(16).setData(ByteString.copyFrom(new byte[(1 << 20) + 1]))), "1 MiB");

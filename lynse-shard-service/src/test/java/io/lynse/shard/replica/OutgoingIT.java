@@ -30,9 +30,9 @@ class OutgoingIT {
     private static final ReplicationMessage FENCED = new ReplicationMessage.Fenced(FENCE);
     private static final MemberImage OTHER = new MemberImage("http://b:1", new NodeId("b"));
 
-    /** Each line that was opened, as the one who tells how it fares. */
+    /** The listener of each connection that was opened. */
     private final LinkedBlockingQueue<Peers.Events> opened = new LinkedBlockingQueue<>();
-    private final AtomicLong ahead = new AtomicLong(); // of this machine's clock, in nanoseconds
+    private final AtomicLong ahead = new AtomicLong(); // added to the system clock, in nanoseconds
     private final CompletableFuture<MemberImage> refused = new CompletableFuture<>();
     private final LinkedBlockingQueue<MemberMessage> told = new LinkedBlockingQueue<>();
     private final Peers peers = (_, _, events) -> {
@@ -44,22 +44,22 @@ class OutgoingIT {
     @TempDir
     Path folder;
 
-    /** Else a replica that has nothing to say learns half a second later that its primary is gone. */
+    /** Otherwise an idle replica would learn half a second later that its primary is down. */
     @Test
     void whetherAnybodyStillListensIsAskedWhenALineBreaks() throws Exception {
         try (var outgoing = new Outgoing(OTHER, peers, introduction, new EmptyNode(), () -> System.nanoTime() + ahead.get())) {
             outgoing.send(FENCED);
             Peers.Events line = next();
             line.ready();
-            ahead.addAndGet(Duration.ofSeconds(1).toNanos()); // a line has proven itself by then
+            ahead.addAndGet(Duration.ofSeconds(1).toNanos()); // the connection now counts as stable
             line.ended(false, "connection reset");
-            next().ended(false, "connection reset"); // taken by the process that is just being killed
+            next().ended(false, "connection reset"); // accepted by the process while it is being killed
             next().ended(true, "connection refused");
             assertThat(refused.get(1, TimeUnit.MINUTES)).isEqualTo(OTHER);
         }
     }
 
-    /** By then its log may be that of the next primary. */
+    /** By then, the local log may contain the next primary's entries. */
     @Test
     void whatIsReadWhileThisNodeCeasesToLeadIsNotSent() throws Exception {
         var leading = new CompletableFuture<Outgoing>();
@@ -87,7 +87,7 @@ class OutgoingIT {
 
     private Peers.Events next() throws InterruptedException {
         Peers.Events events = opened.poll(1, TimeUnit.MINUTES);
-        assertThat(events).as("a line that is opened").isNotNull();
+        assertThat(events).as("a new connection").isNotNull();
         return events;
     }
 
@@ -109,7 +109,7 @@ class OutgoingIT {
     private class EmptyNode implements Outgoing.Node {
         @Override
         public LogReader read(Lsn from) {
-            throw new AssertionError("nothing is shipped");
+            throw new AssertionError("Unexpected log read");
         }
 
         @Override

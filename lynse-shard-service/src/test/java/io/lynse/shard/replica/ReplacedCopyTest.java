@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A write was given room in a log, and by the time of its turn another log has taken that one's place. */
+/** Tests a write that was admitted by one log, which a snapshot replaces before the write is processed. */
 class ReplacedCopyTest {
 
     private static final Fence FENCE = new Fence(new ShardGroupId("sg0"), new Epoch(1));
@@ -53,14 +53,14 @@ class ReplacedCopyTest {
         replaced = Engine.open(EngineSettings.of(folder.resolve("replaced")).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
         refill = new Refill(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), (_, _) -> {
-            throw new AssertionError("no files are fetched");
+            throw new AssertionError("Unexpected snapshot fetch");
         }, new HybridClock(System::currentTimeMillis));
         engine.log().commitBy(new CommitRule.WhenTold());
         var core = new MemberCore(
                 MemberDriver.SETTINGS, engine.nodeId(), membership.situation().standing(), MemberLog.Found.NOTHING, System.nanoTime());
         loop = new MemberLoop(System::nanoTime);
         member = new RunningMember(core, loop, membership, new OwnState(engine.storage(), refill), (_, _, _) -> {
-            throw new AssertionError("there is nobody to connect to");
+            throw new AssertionError("Unexpected connection attempt");
         }, (_, _, _) -> new CompletableFuture<>(), System::nanoTime);
         loop.start(member);
         var view = new GroupView("cluster", FENCE.group(), FENCE.epoch(), 1, 1, new GroupView.Member(URI, engine.nodeId()), List.of(), "");

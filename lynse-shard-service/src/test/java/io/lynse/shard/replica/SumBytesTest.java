@@ -24,7 +24,7 @@ class SumBytesTest {
         SumBytes here = sum(Map.of(1L, new RowSum(2, 5), 2L, new RowSum(7, 1), 3L, new RowSum(4, 4)));
         SumBytes there = sum(Map.of(1L, new RowSum(2, 5), 2L, new RowSum(6, 1), 3L, new RowSum(4, 5), 4L, new RowSum(0, 0)));
         assertThat(here.differenceFrom(there)).isEqualTo(
-                "collection 2 has 7 rows here, and 6 there, collection 3 has 4 rows here, and as many others there, collection 4 is there on one side only");
+                "collection 2 has 7 rows on the primary and 6 on the replica, collection 3 has 4 rows on the primary and the same number of different rows on the replica, collection 4 exists on only one member");
         assertThat(here.differenceFrom(new SumBytes(ByteString.copyFromUtf8("no sum")))).isEmpty();
     }
 

@@ -43,7 +43,7 @@ class UntilRoomTest {
         assertThat(pauses).hasValue(0);
     }
 
-    /** As the membership tells it. */
+    /** Wraps an I/O error in the same way as the membership store. */
     private static LynseException wrapped(String words) {
         return new LynseException(new LynseError.Internal("cannot write"), new UncheckedIOException(new IOException(words)));
     }

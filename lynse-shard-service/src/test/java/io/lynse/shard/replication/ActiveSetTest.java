@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Rule 2: the set always contains the metadata's. */
+/** Tests rule 2: the primary's in-sync set always contains the metadata's. */
 class ActiveSetTest {
 
     static final MemberImage A = new MemberImage("http://a", new NodeId("a"));

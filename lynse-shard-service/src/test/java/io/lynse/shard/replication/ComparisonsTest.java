@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who is believed when states differ, as primary A sees it. */
+/** Tests how primary A decides which member is wrong when checksums differ. */
 class ComparisonsTest {
 
     private static final MemberImage A = member("a");
@@ -94,12 +94,12 @@ class ComparisonsTest {
         assertThat(out.all()).noneMatch(effect -> effect instanceof Effect.Send);
     }
 
-    /** Otherwise a wrong row of the primary would be two votes against the last right copy. */
+    /** Otherwise an incorrect row on the primary would have two votes against the last correct replica. */
     @Test
     void aCopyThatWasFilledFromThePrimaryIsNoWitness() {
         group(B, C);
         agreed(1, B, C);
-        comparisons.forget(C); // it takes files
+        comparisons.forget(C); // C is being rebuilt
         sums(2, WRONG);
         own.verified(lsn(2));
         says(C, 2, WRONG, false);
@@ -123,7 +123,7 @@ class ComparisonsTest {
         assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL - 1)).isFalse();
         assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL)).isTrue();
         comparisons.appended(lsn(2), INTERVAL);
-        assertThat(comparisons.isDue(lsn(1), lsn(3), streams, 2 * INTERVAL)).as("it waits for the replicas").isFalse();
+        assertThat(comparisons.isDue(lsn(1), lsn(3), streams, 2 * INTERVAL)).as("the previous checksum entry is uncommitted").isFalse();
         assertThat(comparisons.isDue(lsn(3), lsn(3), streams, 2 * INTERVAL)).isTrue();
     }
 
@@ -131,14 +131,14 @@ class ComparisonsTest {
     void theLogOfAGroupAtRestDoesNotGrow() {
         group(B);
         comparisons.appended(lsn(1), 0);
-        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL)).as("B has said nothing yet").isTrue();
+        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL)).as("B has not reported a checksum yet").isTrue();
         agreed(1, B);
         assertThat(comparisons.agreed()).isEqualTo(lsn(1));
         assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).isFalse();
         streams.getFirst().greet(7, 0);
-        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).as("B is not there").isFalse();
+        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).as("B is disconnected").isFalse();
         streams.getFirst().runs();
-        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).as("B came back, perhaps with another state").isTrue();
+        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).as("B reconnected, possibly with different data").isTrue();
     }
 
     @Test

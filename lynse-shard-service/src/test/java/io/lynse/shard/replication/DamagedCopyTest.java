@@ -21,7 +21,7 @@ import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.shard.replication.ReplicationMessage.TakeFiles;
 import org.junit.jupiter.api.Test;
 
-/** A member whose copy is not what was written. A is the primary, B a replica; the test plays whom it does not run. */
+/** Tests a member whose data is corrupt. A is the primary and B is a replica. Each test runs one of them and simulates the other. */
 class DamagedCopyTest extends OneMember {
 
     private static final Event DAMAGED = new Event.CopyDamaged(CopyState.DAMAGED, "a row was altered");
@@ -80,7 +80,7 @@ class DamagedCopyTest extends OneMember {
         }
     }
 
-    /** It answers only when it is spoken to, and would begin anew with the files. */
+    /** The follower reports progress only in response to a heartbeat. Without heartbeats, its transfer would time out and restart. */
     @Test
     void whoTakesFilesIsSpokenToHoweverMuchIsWritten() {
         MemberCore a = primary(ReplicaState.STALE);
@@ -124,7 +124,7 @@ class DamagedCopyTest extends OneMember {
         on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)));
         on(a, from(B, new Ack(F1, 1, lsn(1), lsn(2), 0)));
         assertThat(on(a, from(B, new Damaged(F1, 1)))).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E1, 1)));
-        on(a, from(B, new Ack(F1, 1, lsn(1), lsn(2), 0))); // late
+        on(a, from(B, new Ack(F1, 1, lsn(1), lsn(2), 0))); // a delayed Ack
         assertThat(on(a, new Event.Forced(lsn(1)))).noneMatch(effect -> effect instanceof Effect.Apply);
     }
 
@@ -175,7 +175,7 @@ class DamagedCopyTest extends OneMember {
         on(a, from(B, new Report(F1, 1, EpochHistory.EMPTY, Lsn.NONE)));
         on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         now += ReplicationSettings.DEFAULT.checksumInterval().toNanos();
-        on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0))); // it is there
+        on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0))); // B is still responsive
         assertThat(on(a, new Event.Tick())).contains(new Effect.AppendChecksum(lsn(1), E1), new Effect.Force(lsn(1)));
         now += ReplicationSettings.DEFAULT.checksumInterval().toNanos();
         assertThat(on(a, new Event.Tick())).noneMatch(effect -> effect instanceof Effect.AppendChecksum); // the last one is not committed
@@ -194,7 +194,7 @@ class DamagedCopyTest extends OneMember {
     @Test
     void aReplicaThatIsOutvotedGivesItsCopyUpButNotTheNextOne() {
         MemberCore b = follower();
-        assertThat(on(b, from(A, new Outvoted(F1, 1, lsn(1))))).isEmpty(); // of another copy
+        assertThat(on(b, from(A, new Outvoted(F1, 1, lsn(1))))).isEmpty(); // B has no checksum at this LSN, so the vote concerned earlier data
         on(b, new Event.Summed(lsn(1), new Sum(2)));
         assertThat(on(b, from(A, new Outvoted(F1, 1, lsn(1))))).contains(new Effect.Send(A, new Damaged(F1, 1)));
     }

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replica comes back while clients go on writing. A is the primary, B the replica, which the test plays. */
+/** Tests a replica that returns while clients keep writing. A is the primary, and the test simulates replica B. */
 class JoiningTest {
 
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
@@ -43,13 +43,13 @@ class JoiningTest {
             for (int write = 0; write < WRITES_PER_TICK; write++) {
                 write();
                 if (acknowledge(written - 2).contains(PROPOSED)) {
-                    assertThat(committed(write())).as("what it does not have is not committed any more").isEmpty();
+                    assertThat(committed(write())).as("commits now wait for the replica").isEmpty();
                     return;
                 }
             }
             tick();
         }
-        throw new AssertionError("it is two entries behind, and never proposed");
+        throw new AssertionError("A replica that lags by two entries was never proposed for the in-sync set");
     }
 
     @Test
@@ -65,7 +65,7 @@ class JoiningTest {
         }
     }
 
-    /** It was near, and then its disk hangs. */
+    /** The replica is nearly caught up, and then its disk hangs. */
     @Test
     void writesGoOnWhenItDoesNotComeNearer() {
         for (long behind = 0; behind < 3; behind++) write();

@@ -27,7 +27,7 @@ import io.lynse.storage.log.EpochEnd;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A scenario to a rule. */
+/** Tests the protocol rules, with one scenario per rule. */
 class MemberCoreTest extends OneMember {
 
     @Test
@@ -98,7 +98,7 @@ class MemberCoreTest extends OneMember {
         assertThat(primary(ReplicaState.ACTIVE).leadsAlone()).isFalse();
     }
 
-    /** Such replicas are never active: who stops would wait for nothing. */
+    /** Asynchronous replicas never join the in-sync set, so a primary that is shutting down must not wait for them. */
     @Test
     void aPrimaryWhoseReplicasFollowInTheirOwnTimeIsNotAlone() {
         assertThat(primary(ReplicaState.STALE, Durability.ASYNC).leadsAlone()).isFalse();
@@ -149,7 +149,7 @@ class MemberCoreTest extends OneMember {
         on(follower, new Event.Forced(lsn(1)));
         on(follower, new Event.ViewSeen(new GroupView("c", GROUP, E2, 2, 2, new GroupView.Member(B.uri(), B.nodeId()), List.of(), ""), B.uri()));
         assertThat(follower.leading()).isNotNull();
-        assertThat(follower.serves()).as("it may hold what was acknowledged").isNull();
+        assertThat(follower.serves()).as("the inherited log may contain acknowledged writes").isNull();
         on(follower, new Event.Applied(lsn(1), W, new Done()));
         assertThat(follower.serves()).isEqualTo(new Fence(GROUP, E2));
         on(follower, from(A, new Fenced(new Fence(GROUP, new Epoch(3)))));
@@ -236,7 +236,7 @@ class MemberCoreTest extends OneMember {
         assertThat(on(a, write(1, W))).noneMatch(effect -> effect instanceof Effect.Apply);
         assertThat(on(a, new Event.Forced(lsn(1)))).contains(new Effect.Apply(lsn(1)));
         now += 2 * SECOND;
-        assertThat(on(a, new Event.Tick())).as("nobody is slow").noneMatch(effect -> effect instanceof Effect.Propose);
+        assertThat(on(a, new Event.Tick())).as("no replica is marked stale").noneMatch(effect -> effect instanceof Effect.Propose);
     }
 
     @Test
@@ -253,10 +253,10 @@ class MemberCoreTest extends OneMember {
     @Test
     void aNodeWhoseDiskFailedSaysNothingMore() {
         MemberCore b = follower();
-        on(b, new Event.DiskFailed("a force failed"));
+        on(b, new Event.DiskFailed("fsync failed"));
         assertThat(on(b, from(A, frame(1)))).isEmpty();
-        assertThat(b.report(now).trouble()).isEqualTo("a force failed");
-        assertThat(b.report(now).copy()).as("no coordinator promotes it").isEqualTo(CopyState.UNCERTAIN);
+        assertThat(b.report(now).trouble()).isEqualTo("fsync failed");
+        assertThat(b.report(now).copy()).as("the node must not be promoted").isEqualTo(CopyState.UNCERTAIN);
     }
 
     @Test
@@ -266,7 +266,7 @@ class MemberCoreTest extends OneMember {
         assertThat(on(b, from(A, new Hello(F1, 9, B)))).anyMatch(effect -> effect instanceof Effect.Send(var to, Report report) && report.stream() == 9);
     }
 
-    /** Its epochs and streams are not this group's: a node on a copied disk would depose a primary, or cut another's log. */
+    /** Epochs and streams of different groups are unrelated. A node on a copied disk could otherwise depose a primary or truncate another member's log. */
     @Test
     void whatAnotherGroupSaysIsNotHeard() {
         var later = new Fence(new ShardGroupId("sg1"), E2);
@@ -281,12 +281,12 @@ class MemberCoreTest extends OneMember {
     @Test
     void aPrimaryWhoseDiskFailedRefusesToBeRead() {
         MemberCore a = primary(ReplicaState.STALE);
-        on(a, new Event.DiskFailed("a force failed"));
+        on(a, new Event.DiskFailed("fsync failed"));
         var read = new Event.Read(1, new Fence(GROUP, E1), Event.Consistency.DEFAULT, now + SECOND);
-        assertThat(on(a, read)).containsExactly(new Effect.Reply(1, new Answer.Refused(new LynseError.NotPrimary(GROUP, "a force failed"))));
+        assertThat(on(a, read)).containsExactly(new Effect.Reply(1, new Answer.Refused(new LynseError.NotPrimary(GROUP, "fsync failed"))));
     }
 
-    /** After a forced promotion the next primary may lack what was committed: what is on its way into the rows here can be cut no more. */
+    /** After a forced promotion, the new primary may lack committed entries. An entry that is already being applied cannot be truncated. */
     @Test
     void whatIsOrderedToBeAppliedIsNeverCut() {
         MemberCore b = follower();
@@ -306,7 +306,7 @@ class MemberCoreTest extends OneMember {
         assertThat(on(b, unconfirmed("sg0"))).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.answer()).isInstanceOf(Answer.Refused.class));
     }
 
-    /** Else every read would wait in vain for as long as it may. */
+    /** Otherwise every read would wait until its deadline. */
     @Test
     void aReplicaHasNoReadWaitForAPrimaryThatIsGone() {
         MemberCore b = follower();
@@ -317,10 +317,10 @@ class MemberCoreTest extends OneMember {
         on(b, from(A, new Commit(F1, 1, Lsn.NONE)));
         assertThat(on(b, read)).contains(new Effect.Send(A, new ReplicationMessage.AskToRead(F1, 1, 2)));
         now += 2 * SECOND;
-        assertThat(on(b, read)).as("one that is silent").hasOnlyElementsOfType(Effect.Reply.class);
+        assertThat(on(b, read)).as("the primary is unresponsive").hasOnlyElementsOfType(Effect.Reply.class);
     }
 
-    /** While nothing is written it owes no entry: only the read finds out that it is gone. */
+    /** In an idle group the member lacks no entries, so the read is the first to detect that it is down. */
     @Test
     void aStrongReadWaitsNoLongerForAMemberThatIsSilentOnceThatIsLeftOut() {
         MemberCore a = primary(ReplicaState.ACTIVE);
@@ -333,11 +333,11 @@ class MemberCoreTest extends OneMember {
         assertThat(on(a, new Event.Tick())).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E1, 1)));
         List<Effect> left = on(a, new Event.GroupRead(group(2, ReplicaState.STALE)));
         assertThat(left).contains(new Effect.Reply(7, new Answer.Readable(Lsn.NONE)));
-        assertThat(left).as("it is level, but nobody has heard of it").noneMatch(effect -> effect instanceof Effect.Propose);
+        assertThat(left).as("the replica is caught up but still unresponsive").noneMatch(effect -> effect instanceof Effect.Propose);
         assertThat(on(a, from(B, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)))).contains(new Effect.Propose(new Command.MarkActive(GROUP, B, E1, 2)));
     }
 
-    /** Else the next write waits for it once more. The entry is on nobody's disk yet: the member has all that is committed. */
+    /** Otherwise the next write would wait for the replica again. The entry is not on any disk yet, so the replica has all committed entries. */
     @Test
     void whoIsLeftOutBecauseNobodyListensThereIsNotCountedUntilItIsHeardAgain() {
         MemberCore a = primary(ReplicaState.ACTIVE);

@@ -9,7 +9,7 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Lsn;
 import org.junit.jupiter.api.Test;
 
-/** How many members must have a write, which an operator can change while writes wait. */
+/** Tests the minimum number of in-sync members, which an operator can change while writes are pending. */
 class MinActiveMembersTest extends OneMember {
 
     @Test
@@ -28,7 +28,7 @@ class MinActiveMembersTest extends OneMember {
         assertThat(on(a, new Event.Tick())).noneMatch(effect -> effect instanceof Effect.Propose);
     }
 
-    /** Else whoever writes learns nothing but that it took too long, and may find the write done later. */
+    /** Otherwise the client would get only a timeout, and the write could still be applied later. */
     @Test
     void whileASlowMemberIsWaitedForNothingMoreIsAppended() {
         MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
@@ -37,7 +37,7 @@ class MinActiveMembersTest extends OneMember {
         on(a, new Event.Forced(lsn(1)));
         now += 2 * SECOND;
         assertThat(on(a, write(2, new WriteId(2, 2)))).singleElement().isInstanceOfSatisfying(Effect.Reply.class, reply ->
-                assertThat(reply.answer()).isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.error().message()).contains("waits for http://b")));
+                assertThat(reply.answer()).isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.error().message()).contains("is waiting for http://b")));
         on(a, from(B, new ReplicationMessage.Ack(F1, 1, lsn(1), lsn(2), 0)));
         assertThat(on(a, write(3, new WriteId(3, 3)))).anyMatch(effect -> effect instanceof Effect.Append);
     }
@@ -63,7 +63,7 @@ class MinActiveMembersTest extends OneMember {
         assertThat(on(a, write(1, W))).noneMatch(effect -> effect instanceof Effect.Append);
     }
 
-    /** An operator has writes go on without a replica that is lost. */
+    /** An operator lowers the minimum so that writes continue without a lost replica. */
     @Test
     void aLowerMinimumHoldsForTheWriteThatWaitsForASlowMember() {
         MemberCore a = primary(ReplicaState.ACTIVE, new Durability(true, 2));
@@ -101,7 +101,7 @@ class MinActiveMembersTest extends OneMember {
         assertThat(on(a, write(1, W))).noneMatch(effect -> effect instanceof Effect.Append);
     }
 
-    /** The metadata refuses what was asked on the version before. Asked again it would leave fewer than a write needs. */
+    /** The metadata rejects the proposal for the previous version. Repeating it would shrink the in-sync set below the new minimum. */
     @Test
     void aHigherMinimumEndsWhatWasAskedAboutASlowMember() {
         MemberCore a = primary(ReplicaState.ACTIVE);

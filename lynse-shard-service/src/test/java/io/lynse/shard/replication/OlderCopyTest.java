@@ -28,10 +28,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Somebody has put an older copy of its own directory under the primary while the group was down: LSN 1 to 2 of epoch 1. It starts first and is
- * promoted anew, to epoch 2. The replica has applied LSN 1 to 5, all of them acknowledged.
- */
+/** Tests a primary whose data directory was replaced by an old copy while the group was down. The copy has LSNs 1 to 2 of epoch 1. The node starts first and is promoted again, to epoch 2. The replica has applied LSNs 1 to 5, all of which were acknowledged. */
 class OlderCopyTest {
 
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
@@ -52,8 +49,8 @@ class OlderCopyTest {
         MemberCore a = restored(ReplicaState.ACTIVE);
         assertThat(on(a, better(1))).singleElement().isInstanceOfSatisfying(Effect.GiveUp.class, given -> assertThat(given.state()).isEqualTo(CopyState.LOST));
         assertThat(a.report(now).leads()).isFalse();
-        assertThat(a.report(now).copy()).as("never promoted again, also while the other one is away").isEqualTo(CopyState.LOST);
-        assertThat(a.report(now).trouble()).contains("older copy", B.toString());
+        assertThat(a.report(now).copy()).as("the node must not be promoted again, even while B is down").isEqualTo(CopyState.LOST);
+        assertThat(a.report(now).trouble()).contains("old copy", B.toString());
     }
 
     @Test
@@ -64,13 +61,13 @@ class OlderCopyTest {
         assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2)));
         assertThat(on(a, write())).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.answer()).isInstanceOf(Answer.Refused.class));
         now += 5 * SECOND;
-        assertThat(on(a, new Event.Tick())).as("it is not left out, however long it takes")
+        assertThat(on(a, new Event.Tick())).as("B is never marked stale, however long the proposal takes")
                 .contains(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2))).noneMatch(effect -> effect instanceof Effect.Propose(Command.MarkStale _));
         assertThat(on(a, new Event.GroupRead(group(3, ReplicaState.ACTIVE)))).anyMatch(effect -> effect instanceof Effect.GiveUp);
         assertThat(a.report(now).leads()).isFalse();
     }
 
-    /** C was level with A, and lacks the same. If it were chosen, what only B has would be gone. */
+    /** C has caught up with A and lacks the same entries. If C were promoted, the entries that only B has would be lost. */
     @Test
     void whoFollowedTheOlderCopyIsLeftOutBeforeItIsGivenUp() {
         MemberCore a = restored(ReplicaState.ACTIVE, replica(C, ReplicaState.STALE));
@@ -99,7 +96,7 @@ class OlderCopyTest {
         assertThat(on(restored(ReplicaState.STALE), better(1))).containsExactly(new Effect.Send(B, new TakeFiles(F2, 1)));
     }
 
-    /** It never had LSN 2, which this primary knew to be committed: B is the one that was put back, to before a forced promotion. */
+    /** B never had LSN 2, which the primary knows to be committed. So B is the member that was restored, to a state before a forced promotion. */
     @Test
     void aMemberWithAnotherHistoryIsFilledAnew() {
         var found = new EpochHistory(List.of(new EpochEnd(E1, lsn(1)), new EpochEnd(E2, lsn(2))));
@@ -113,17 +110,21 @@ class OlderCopyTest {
         return promoted(new EpochHistory(List.of(new EpochEnd(E1, lsn(2)))), E1, E2, stateOfB, others);
     }
 
-    /** @param history of A's log; all of it is applied */
+    /**
+     * Restarts A and promotes it.
+     *
+     * @param history the history of A's log, all of which is applied
+     */
     private MemberCore promoted(EpochHistory history, Epoch led, Epoch next, ReplicaState stateOfB, GroupView.Replica... others) {
         var found = new MemberLog.Found(lsn(1), history, history.last(), Map.of(), Map.of());
         var standing = new Standing(new Standing.Place(view(led, 1, ReplicaState.ACTIVE), A.uri()), led, led);
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), standing, found, now);
-        on(core, new Event.ViewSeen(view(led, 1, ReplicaState.ACTIVE), A.uri())); // the probe on which the promotion is decided
+        on(core, new Event.ViewSeen(view(led, 1, ReplicaState.ACTIVE), A.uri())); // the probe on which the coordinator decides the promotion
         assertThat(on(core, new Event.ViewSeen(view(next, 2, stateOfB, others), A.uri()))).contains(new Effect.Send(B, new Hello(new Fence(GROUP, next), 1, B)));
         return core;
     }
 
-    /** B was away and is stale; LSN 3 is another one now, and acknowledged. */
+    /** Returns a primary that has marked B stale and then acknowledged a different entry at LSN 3. */
     private MemberCore wroteAlone() {
         MemberCore a = restored(ReplicaState.ACTIVE);
         on(a, new Event.ConnectionRefused(B));

@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One member, event by event. Its neighbours are played by the test. */
+/** Base class for tests that drive one member event by event and simulate its peers. */
 abstract class OneMember {
 
     static final ShardGroupId GROUP = new ShardGroupId("sg0");
@@ -59,7 +59,7 @@ abstract class OneMember {
         return core;
     }
 
-    /** B, on a running stream of A. */
+    /** Returns B as a follower on a running stream from A. */
     MemberCore follower() {
         var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("b"), Standing.NEW, MemberLog.Found.NOTHING, now);
         on(core, new Event.ViewSeen(view(E1, 1, ReplicaState.ACTIVE), B.uri()));

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replica is away, and the metadata cannot decide. */
+/** Tests proposals while a replica is down and the metadata is unavailable. */
 class ProposalsTest {
 
     private static final MemberImage A = new MemberImage("http://a", new NodeId("a"));
@@ -28,7 +28,7 @@ class ProposalsTest {
         for (int second = 1; second <= 10; second++) proposals.tick(B, Duration.ofSeconds(second).toNanos(), out);
         assertThat(out.all()).filteredOn(effect -> effect instanceof Effect.Propose).hasSize(10);
         assertThat(notes()).isEqualTo(1);
-        assertThat(proposals.learn(group(8))).as("somebody decided, and B is still counted").isTrue();
+        assertThat(proposals.learn(group(8))).as("the version advanced, and B is still in sync").isTrue();
         proposals.tick(B, Duration.ofSeconds(11).toNanos(), out);
         assertThat(notes()).isEqualTo(2);
     }

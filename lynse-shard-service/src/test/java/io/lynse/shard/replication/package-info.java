@@ -1,4 +1,4 @@
-/** Tables and scenarios of the protocol core, rule by rule. */
+/** Table and scenario tests for the rules of the replication protocol. */
 @NullMarked
 package io.lynse.shard.replication;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member is filled from another one whose answers fail in all ways that there are. */
+/** Rebuilds a member from a snapshot source that injects every kind of failure. */
 class CatchUpIT {
 
     private static final int PIECE_BYTES = 5_000;
@@ -57,9 +57,13 @@ class CatchUpIT {
         source.close();
     }
 
-    /** What a giver does instead of answering. */
+    /** A fault that is injected before a chunk is delivered. */
     private interface Fault {
-        /** @param number of the piece, over all calls */
+        /**
+         * Runs before each chunk.
+         *
+         * @param number the sequence number of the chunk across all calls
+         */
         void before(int number, String checkpoint, ByteBuffer piece);
     }
 
@@ -137,10 +141,10 @@ class CatchUpIT {
         installed(fetched(new Faulty((number, _, _) -> {
             if (number == 4 || number == 9) throw new LynseException(new LynseError.Unavailable("the connection broke", Duration.ZERO));
         })));
-        assertThat(pieces.get()).as("pieces that were sent").isEqualTo((int) all + 2);
+        assertThat(pieces.get()).as("chunks sent").isEqualTo((int) all + 2);
     }
 
-    /** For want of space, for instance. */
+    /** This happens, for example, when the source runs low on disk space. */
     @Test
     void aCheckpointThatTheGiverGaveUpIsReplacedByItsNext() throws Exception {
         CopyContents contents = fetched(new Faulty((number, id, _) -> {
@@ -170,7 +174,7 @@ class CatchUpIT {
             if (number < 8) return;
             reached.countDown();
             try {
-                Thread.sleep(Duration.ofMinutes(1)); // a giver that is silent
+                Thread.sleep(Duration.ofMinutes(1)); // an unresponsive source
             } catch (InterruptedException cancelled) {
                 throw new LynseException(new LynseError.Unavailable("cancelled", Duration.ZERO));
             }
@@ -186,7 +190,7 @@ class CatchUpIT {
         assertThat(told.get()).isZero();
     }
 
-    /** Two must never write into one directory. */
+    /** Two fetches must never write to the same directory. */
     @Test
     void theNextFetchBeginsWhenTheOneBeforeHasEndedHoweverDeafItsGiverIs() throws Exception {
         var reached = new CountDownLatch(1);
@@ -195,7 +199,7 @@ class CatchUpIT {
         catchUp.fetch(new Faulty((number, _, _) -> {
             if (number != 8) return;
             reached.countDown();
-            goesOn.acquireUninterruptibly(); // and then this piece still comes
+            goesOn.acquireUninterruptibly(); // this chunk is still delivered afterwards
         }), 2, _ -> told.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
         assertThatThrownBy(taker.storage()::incoming).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Conflict.class));
@@ -210,7 +214,7 @@ class CatchUpIT {
         assertThat(told.get()).isZero();
     }
 
-    /** The log behind it is kept for this member, which has yet to take that. */
+    /** The lease retains the log after the snapshot, which this member still has to replicate. */
     @Test
     void theGiverIsToldOfAnInstalledCopyUntilNothingOfItIsNeeded() throws Exception {
         var hasty = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
@@ -222,7 +226,7 @@ class CatchUpIT {
         installed(fetched(giver));
         for (int time = 0; time < 3; time++) {
             int before = giver.kept.get();
-            await().atMost(Duration.ofMinutes(1)).until(() -> giver.kept.get() >= before + 2); // the second began after the clock's last step
+            await().atMost(Duration.ofMinutes(1)).until(() -> giver.kept.get() >= before + 2); // the second renewal started after the last clock step
             now.addAndGet(hasty.patience().toNanos());
             given.lapse();
             assertThat(given.count()).isEqualTo(1);

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** An engine with a few rows, to which a test writes more. */
+/** An engine with some initial rows, to which a test can write more. */
 final class FilledEngine implements AutoCloseable {
 
     static final CollectionId COLLECTION = new CollectionId(7);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checkpoints of a real engine, held for others; time is told. */
+/** Tests snapshot leases on a real engine with a fake clock. */
 class GivenFilesIT {
 
     private static final CatchUpSettings SETTINGS = new CatchUpSettings(1 << 30, Duration.ofMinutes(2), 2);

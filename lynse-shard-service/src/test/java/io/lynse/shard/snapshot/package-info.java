@@ -1,4 +1,4 @@
-/** Files of one real engine into another, whatever fails on the way. */
+/** Tests snapshot transfer between real engines, with injected failures. */
 @NullMarked
 package io.lynse.shard.snapshot;
 

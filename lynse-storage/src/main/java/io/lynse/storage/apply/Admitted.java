@@ -3,7 +3,7 @@ package io.lynse.storage.apply;
 import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** An entry that has room in the queue of those that wait to be applied: until it is applied, or the room is given back here. */
+/** An entry with reserved capacity in the apply queue. The reservation lasts until the entry is applied, or until it is closed without being appended. */
 public final class Admitted implements AutoCloseable {
 
     private final ParsedEntry entry;
@@ -21,17 +21,17 @@ public final class Admitted implements AutoCloseable {
         return entry;
     }
 
-    /** That are reserved for it. */
+    /** Returns the number of reserved bytes. */
     long bytes() {
         return bytes;
     }
 
-    /** It was appended: whoever applies it gives the room back. */
+    /** Records that the entry was appended. The apply thread then releases the reservation. */
     void passOn() {
         passedOn.set(true);
     }
 
-    /** Gives the room back, once, unless the entry was appended. */
+    /** Releases the reservation unless the entry was appended. Idempotent. */
     @Override
     public void close() {
         if (passedOn.compareAndSet(false, true)) budget.release(bytes);

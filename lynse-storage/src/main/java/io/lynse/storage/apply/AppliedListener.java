@@ -3,12 +3,12 @@ package io.lynse.storage.apply;
 import io.lynse.model.Lsn;
 import io.lynse.storage.entry.WriteId;
 
-/** Told of every entry that is applied, in LSN order, by the thread that applies. It must be quick. */
+/** Notified of every applied entry, in LSN order, on the apply thread. Callbacks must be fast. */
 public interface AppliedListener {
 
     /**
-     * @param writeId    of its request; {@link WriteId#NONE}: it has none
-     * @param remembered whether the request, when it comes again, is answered by what the entry did
+     * @param writeId the write id of the entry's request, or {@link WriteId#NONE}
+     * @param remembered whether a retry of the request returns this entry's cached result
      */
     void applied(Lsn lsn, WriteId writeId, boolean remembered);
 }

@@ -4,8 +4,8 @@ import io.lynse.model.Lsn;
 import io.lynse.storage.dataset.DatasetCatalog;
 
 /**
- * What is applied besides rows, as of one LSN.
+ * The applied state other than rows, as of one LSN.
  *
- * @param largestStamp clock of the largest order stamp ever applied; 0: none
+ * @param largestStamp the largest order stamp clock ever applied, or 0 if none
  */
 public record AppliedState(Lsn lsn, DatasetCatalog catalog, long largestStamp) {}

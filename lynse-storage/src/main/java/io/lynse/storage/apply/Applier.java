@@ -11,14 +11,13 @@ import io.lynse.storage.entry.Applied.Result;
 import io.lynse.storage.entry.Decoded;
 
 /**
- * Applies committed entries, in LSN order, on one thread. Deterministic: the result depends on the entries before alone, so
- * every member reaches the same state and the same answers. Idempotent: what an entry changed already, in the catalog or in
- * its collection, is not changed again, so a replay may begin anywhere before the first entry that is missing. An entry that
- * repeats another, by its write id, changes nothing and has the other's result.
+ * Applies committed entries in LSN order on one thread.
+ *
+ * <p>Applying is deterministic. A result depends only on earlier entries, so every member reaches the same state and the same results. It is also idempotent. A change that the catalog or the collection already contains is skipped, so replay can start anywhere before the first missing entry. An entry with the same write id as an earlier one changes nothing and returns the earlier result.
  */
 public final class Applier {
 
-    /** All that is applied besides rows, between two entries. */
+    /** A snapshot of all applied state other than rows, taken between two entries. */
     public record Image(AppliedState state, WriteMemory.Image memory) {}
 
     private final Dataset dataset;
@@ -26,7 +25,7 @@ public final class Applier {
     private volatile Lsn appliedLsn;
     private volatile long largestStamp;
 
-    /** @param image what is applied so far; rows of some collections may lag behind it */
+    /** @param image the state applied so far. The rows of some collections may lag behind it. */
     public Applier(Dataset dataset, Image image) {
         this.dataset = dataset;
         this.memory = new WriteMemory(image.memory());
@@ -47,15 +46,16 @@ public final class Applier {
         return memory;
     }
 
-    /** On the applying thread, or while nothing is applied. */
+    /** Returns a snapshot. Call on the apply thread, or while no entry is being applied. */
     public Image image() {
         return new Image(state(), memory.image());
     }
 
     /**
-     * @return what it did; of an entry that was applied before, only that it was there
-     * @throws CollectionUnavailableException if the collection's files failed: the entry stays in the log, and is applied
-     *         when the collection is opened the next time
+     * Applies one entry.
+     *
+     * @return the result. For an entry that was already applied, it may be only a placeholder.
+     * @throws CollectionUnavailableException if the collection has failed. The entry stays in the log and is applied when the collection is reopened.
      */
     Applied apply(Lsn lsn, Decoded decoded) {
         return lsn.compareTo(appliedLsn) <= 0 ? applyAgain(lsn, decoded) : applyFirst(lsn, decoded);
@@ -72,7 +72,7 @@ public final class Applier {
             done(lsn, 0);
             throw unavailable;
         }
-        memory.remember(Remembered.of(lsn, decoded, result)); // before anybody sees the entry applied
+        memory.remember(Remembered.of(lsn, decoded, result)); // Cache the result before the entry becomes visible as applied.
         done(lsn, decoded.entry().orderStamp());
         return new Applied(lsn, result);
     }
@@ -81,13 +81,13 @@ public final class Applier {
         memory.repeated(lsn);
         done(lsn, 0);
         if (earlier.isUnresolved()) {
-            throw new CollectionUnavailableException("entry " + earlier.lsn() + ", which this one repeats, could not be applied",
+            throw new CollectionUnavailableException("entry " + earlier.lsn() + ", which could not be applied",
                     new IllegalStateException("unresolved"));
         }
         return earlier.answer(decoded, dataset.catalog()::describe);
     }
 
-    /** The catalog has it; the collection may not. */
+    /** Replays an entry that the catalog already includes, but its collection may not. */
     private Applied applyAgain(Lsn lsn, Decoded decoded) {
         if (memory.isRepeat(lsn)) return new Applied(lsn, new DatabaseChanged());
         Result result = dataset.reapply(lsn, decoded.entry());

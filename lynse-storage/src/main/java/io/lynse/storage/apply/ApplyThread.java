@@ -23,14 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that applies entries, in LSN order, as soon as they are committed ({@link Commitment}). Entries that were submitted
- * here are applied as they were decoded then; all others (of another origin, or in the log since before the start) are read from the log.
+ * The single thread that applies entries in LSN order as soon as they are committed (see {@link Commitment}). Entries submitted on this node are applied from their decoded form. All others, such as replicated entries and those from before a restart, are read from the log.
  *
- * <p>When the disk or an entry fails, nothing more is applied: what waits is answered as unknown, and reads go on.
+ * <p>After a disk failure or an unexpected error in an entry, no further entries are applied. Pending writes fail with an unknown outcome, and reads continue.
  */
 public final class ApplyThread implements DurabilityListener {
 
-    /** Told of every applied entry, on this thread. */
+    /** Notified of every applied entry, on the apply thread. */
     public interface Listener {
         void applied(Operation entry, long payloadBytes);
     }
@@ -50,7 +49,7 @@ public final class ApplyThread implements DurabilityListener {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private Lsn admitted = UNBOUNDED; // entries behind this one wait for the one that is just being appended
+    private Lsn admitted = UNBOUNDED; // Later entries must wait until the append in progress is registered.
     private boolean stopping;
     private volatile @Nullable String failure;
 
@@ -66,25 +65,22 @@ public final class ApplyThread implements DurabilityListener {
         thread.start();
     }
 
-    /** From now on it is told of every entry that is applied. */
+    /** Sets the listener that is notified of every entry applied from now on. */
     void tell(AppliedListener member) {
         told = member;
     }
 
-    /** Why nothing is applied any more; null: all is well. */
+    /** Returns the reason why applying has stopped, or null if it has not. */
     public @Nullable String failure() {
         return failure;
     }
 
-    /** The entry with this id that is in the log and not applied yet; null: there is none that was submitted here. */
+    /** Returns the locally submitted entry with this id that is appended but not yet applied, or null if there is none. */
     @Nullable Submitted inFlight(WriteId id) {
         return submitted.inFlight(id);
     }
 
-    /**
-     * An entry is about to be appended behind {@code last}, and {@link #add} or {@link #notAppended} will follow. Until then nothing
-     * behind {@code last} is applied: the log may make the entry durable before it is known here who waits for its answer.
-     */
+    /** Announces that an entry is about to be appended after {@code last}. The caller must then call {@link #add} or {@link #notAppended}. Until then, nothing after {@code last} is applied, because the entry could become durable before its waiter is registered here. */
     void appendingBehind(Lsn last) {
         lock.lock();
         try {
@@ -94,12 +90,12 @@ public final class ApplyThread implements DurabilityListener {
         }
     }
 
-    /** Nothing came of it. */
+    /** Cancels the announced append. */
     void notAppended() {
         change(() -> admitted = UNBOUNDED);
     }
 
-    /** Takes an entry that was appended behind all others. */
+    /** Registers the entry that was just appended. */
     void add(Submitted entry) {
         lock.lock();
         try {
@@ -115,7 +111,7 @@ public final class ApplyThread implements DurabilityListener {
         submitted.failed(entry, unknown(String.valueOf(failure), null));
     }
 
-    /** What a change of the commitment does; the thread then looks what it may apply. */
+    /** Changes the commit state under the lock and wakes the apply thread. */
     void change(Runnable change) {
         lock.lock();
         try {
@@ -130,7 +126,7 @@ public final class ApplyThread implements DurabilityListener {
         return look(commitment::rule);
     }
 
-    /** Reads what this thread's lock guards. */
+    /** Reads state under this object's lock. */
     <T> T look(Supplier<T> at) {
         lock.lock();
         try {
@@ -150,7 +146,7 @@ public final class ApplyThread implements DurabilityListener {
         fail(cause);
     }
 
-    /** The entries from {@code lsn} on were removed from the log; none of them was committed. */
+    /** Handles the truncation of the uncommitted entries from {@code lsn} on. */
     void truncated(Lsn lsn) {
         List<Submitted> gone;
         lock.lock();
@@ -160,10 +156,10 @@ public final class ApplyThread implements DurabilityListener {
         } finally {
             lock.unlock();
         }
-        for (Submitted entry : gone) submitted.failed(entry, unknown("the entry was replaced by those of another primary", null));
+        for (Submitted entry : gone) submitted.failed(entry, unknown("the entry was truncated and replaced by entries from another primary", null));
     }
 
-    /** Runs a task on the thread between two entries, and waits for it. */
+    /** Runs a task on the apply thread between two entries, and waits for it. */
     public void between(Runnable task) {
         var done = new CompletableFuture<@Nullable Void>();
         change(() -> {
@@ -180,7 +176,11 @@ public final class ApplyThread implements DurabilityListener {
         done.join();
     }
 
-    /** Applies what is committed, then ends. What is not is answered as unknown. @param last everything up to here will be durable */
+    /**
+     * Applies the committed entries and stops the thread. Uncommitted writes fail with an unknown outcome.
+     *
+     * @param last the LSN up to which all entries will become durable
+     */
     void stop(Lsn last) {
         change(() -> {
             stopping = true;
@@ -237,7 +237,7 @@ public final class ApplyThread implements DurabilityListener {
             try {
                 if (known != null) apply(known);
                 else apply(next);
-            } catch (Throwable failed) { // whatever it is, an entry left out would be a hole in the state
+            } catch (Throwable failed) { // Catch everything, because skipping an entry would leave a gap in the state.
                 String reason = fail(failed);
                 if (known != null) submitted.failed(known, unknown(reason, failed));
             }
@@ -245,14 +245,14 @@ public final class ApplyThread implements DurabilityListener {
     }
 
     private void apply(Submitted entry) {
-        logged.close(); // who has begun to lead reads only its checksum entries, and an open file keeps its room on the disk when the log lets go of it
+        logged.close(); // A primary reads only its checksum entries from the log, and an open reader would keep a trimmed file's disk space allocated.
         try {
             Applied applied = applier.apply(entry.lsn(), entry.decoded());
             listener.applied(entry.decoded().entry(), entry.bytes());
             submitted.applied(entry, applied);
             told.applied(entry.lsn(), entry.decoded().writeId(), !Remembered.cameTooEarly(applied.result()));
         } catch (CollectionUnavailableException unavailable) {
-            // It is in the log, and applied when the collection is opened again.
+            // The entry is in the log and is applied when the collection is reopened.
             submitted.failed(entry, unknown(String.valueOf(unavailable.getMessage()), unavailable));
             told.applied(entry.lsn(), entry.decoded().writeId(), true);
         }
@@ -264,7 +264,7 @@ public final class ApplyThread implements DurabilityListener {
             try {
                 remembered = !Remembered.cameTooEarly(applier.apply(lsn, read.decoded()).result());
             } catch (CollectionUnavailableException unavailable) {
-                // Named where it happened; the entry waits in the log.
+                // The collection has logged the failure, and the entry stays in the log.
             }
             listener.applied(read.decoded().entry(), read.payloadBytes());
             told.applied(lsn, read.decoded().writeId(), remembered);
@@ -283,7 +283,7 @@ public final class ApplyThread implements DurabilityListener {
             String known = failure;
             reason = known != null
                     ? known
-                    : "this node writes nothing any more: " + cause.getMessage() + "; restart it when the cause is gone";
+                    : "this node has stopped accepting writes: " + cause.getMessage() + "; fix the cause and restart the node";
             failure = reason;
             if (known != null) news = false;
             waiting = submitted.takeFrom(Lsn.NONE);
@@ -291,7 +291,7 @@ public final class ApplyThread implements DurabilityListener {
         } finally {
             lock.unlock();
         }
-        if (news) log.atError().setCause(cause).log("writing stopped");
+        if (news) log.atError().setCause(cause).log("stopped applying writes after a fatal error");
         for (Submitted entry : waiting) submitted.failed(entry, unknown(reason, cause));
         return reason;
     }

@@ -13,14 +13,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * How far the log of a member is committed, on disk. The file is there exactly while the rule is {@link CommitRule.WhenTold}.
+ * Stores the committed LSN of a shard group member. The file exists exactly while the commit rule is {@link CommitRule.WhenTold}.
  *
- * <p>Two slots of 20 bytes, written in turn, little-endian: count of writes (8), LSN (8), CRC32C of both (4). The valid one with the
- * higher count is meant; a torn write leaves the other.
+ * <p>The file has two 20-byte slots that are written alternately. Each has a write counter (8), the LSN (8) and the CRC32C of both (4), little-endian. The valid slot with the higher counter is current, so a torn write leaves the other one usable.
  *
- * <p>Every advance is written before its entries are applied, and not forced: a process that is killed loses nothing, and after a
- * power cut the mark may stand lower, never higher. Lower is safe. The catalog, which is forced, holds no entry above a mark
- * that was written; and an entry that is committed without this node knowing it is told again by the primary.
+ * <p>Each advance is written before its entries are applied, but is not fsynced. A process crash loses nothing. After a power failure, the stored LSN may be too low, but never too high. That is safe: the catalog, which is fsynced, contains no entry above an LSN that was written here, and the primary reports the committed LSN again.
  */
 public final class CommitMark implements AutoCloseable {
 
@@ -40,7 +37,7 @@ public final class CommitMark implements AutoCloseable {
         return Files.exists(file);
     }
 
-    /** @throws UncheckedIOException if the disk refuses */
+    /** @throws UncheckedIOException on an I/O error */
     static CommitMark open(Path file) {
         try {
             var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -60,14 +57,18 @@ public final class CommitMark implements AutoCloseable {
         }
     }
 
-    /** Makes the file, durably. @param committed everything up to here is */
+    /**
+     * Durably creates the file.
+     *
+     * @param committed the initial committed LSN
+     */
     public static CommitMark create(Path file, Lsn committed) {
         ByteBuffer slot = slot(1, committed);
         AtomicFile.write(file, slot.array());
         return open(file);
     }
 
-    /** Removes the file, durably: from now on what is durable is committed. */
+    /** Durably deletes the file. From then on, every durable entry counts as committed. */
     static void delete(Path file) {
         AtomicFile.delete(file);
     }
@@ -76,7 +77,7 @@ public final class CommitMark implements AutoCloseable {
         return committed;
     }
 
-    /** Everything up to {@code lsn} is committed, and durable in the log. A lower LSN than before changes nothing. */
+    /** Records that all entries up to {@code lsn} are committed and durable in the log. A lower LSN than the current one is ignored. */
     void advance(Lsn lsn) throws IOException {
         if (lsn.compareTo(committed) <= 0) return;
         ByteBuffer slot = slot(writes + 1, lsn);
@@ -91,7 +92,7 @@ public final class CommitMark implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot close the commit mark", failure);
+            throw new UncheckedIOException("cannot close the commit LSN file", failure);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.lynse.storage.apply;
 
-/** Who says which entries of the log are committed, and so may be applied. Kept on disk: an engine opens with the rule it had. */
+/** Determines when a log entry is committed and may be applied. The rule is persistent, so an engine reopens with the same rule. */
 public sealed interface CommitRule {
 
-    /** A node that is its own authority: what is durable here is committed. How every new data directory begins. */
+    /** For a standalone node: an entry is committed when it is locally durable. A new data directory starts with this rule. */
     record WhenDurable() implements CommitRule {}
 
-    /** A member of a shard group: what {@link ReplicatedLog#commitUpTo} said is committed, as far as it is durable here. */
+    /** For a shard group member: an entry is committed when {@link ReplicatedLog#commitUpTo} has covered it and it is locally durable. */
     record WhenTold() implements CommitRule {}
 }

@@ -7,16 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How far the log is committed, by whichever {@link CommitRule} holds. An entry that is committed stays so; nothing is applied that is
- * not. Guarded by the lock of the {@link ApplyThread}; what touches the file is called on that thread alone.
- */
+/** Tracks the committed LSN under the current {@link CommitRule}. A committed entry stays committed, and only committed entries are applied. Guarded by the lock of the {@link ApplyThread}. Methods that access the file are called only on that thread. */
 public final class Commitment implements AutoCloseable {
 
     public static final String MARK = "committed";
 
     private final Path file;
-    private @Nullable CommitMark mark; // null: what is durable is committed
+    private @Nullable CommitMark mark; // Null if every durable entry counts as committed.
     private Lsn durable;
     private Lsn told;
     private Lsn stopAt = Lsn.NONE;
@@ -29,9 +26,9 @@ public final class Commitment implements AutoCloseable {
     }
 
     /**
-     * @param applied what the catalog holds, and so was committed
-     * @param durable end of the log
-     * @throws DamagedCopyException if entries that were committed are not in the log
+     * @param applied the catalog's LSN, which is known to be committed
+     * @param durable the last LSN of the log
+     * @throws DamagedCopyException if committed entries are missing from the log
      */
     public static Commitment open(DataDirectory directory, Lsn applied, Lsn durable) {
         Path file = directory.resolve(MARK);
@@ -39,13 +36,13 @@ public final class Commitment implements AutoCloseable {
         CommitMark mark = CommitMark.open(file);
         if (mark.committed().compareTo(durable) > 0) {
             mark.close();
-            throw new DamagedCopyException("the log ends at LSN " + durable + " and is committed up to " + mark.committed() + ": log files are missing");
+            throw new DamagedCopyException("the log ends at LSN " + durable + ", but entries up to LSN " + mark.committed() + " are committed: log files are missing");
         }
         return new Commitment(file, mark, durable, mark.committed().compareTo(applied) > 0 ? mark.committed() : applied);
     }
 
     /**
-     * Lowers the commit mark of a closed directory to the end of its log.
+     * Lowers the stored commit LSN of a directory that is not in use to the end of its log.
      *
      * @return the last entry that is known to be committed
      */
@@ -65,12 +62,12 @@ public final class Commitment implements AutoCloseable {
         return mark == null ? new CommitRule.WhenDurable() : new CommitRule.WhenTold();
     }
 
-    /** The last entry that may be applied. */
+    /** Returns the last entry that may be applied. */
     public Lsn committed() {
         return mark == null || durable.compareTo(told) < 0 ? durable : told;
     }
 
-    /** The last entry that is known to be committed, durable here or not: it is never truncated. */
+    /** Returns the last entry that is known to be committed, even if it is not locally durable yet. It is never truncated. */
     Lsn settled() {
         return mark == null ? durable : told;
     }
@@ -79,7 +76,7 @@ public final class Commitment implements AutoCloseable {
         if (upTo.compareTo(durable) > 0) durable = upTo;
     }
 
-    /** Counts only while the rule is to be told. */
+    /** Records the commit LSN reported by replication. It has an effect only under {@link CommitRule.WhenTold}. */
     void told(Lsn upTo) {
         if (upTo.compareTo(told) > 0) told = upTo;
     }
@@ -88,22 +85,22 @@ public final class Commitment implements AutoCloseable {
         if (from.compareTo(durable) <= 0) durable = new Lsn(from.value() - 1);
     }
 
-    /** Nothing more is appended behind this entry. */
+    /** Records that nothing will be appended after this entry. */
     void stopAt(Lsn last) {
         stopAt = last;
     }
 
-    /** Whether nothing more can become committed by itself. */
+    /** Returns whether no further entry can become committed without input from replication. */
     boolean isComplete() {
         return mark != null || durable.compareTo(stopAt) >= 0;
     }
 
-    /** Before entries up to here are applied. */
+    /** Stores the commit LSN. Call before applying the entries up to it. */
     void persist(Lsn committed) throws IOException {
         if (mark != null) mark.advance(committed);
     }
 
-    /** Changes the rule, durably. Everything in the log must be durable and committed when it is to be told from now on. */
+    /** Durably changes the commit rule. Before a change to {@link CommitRule.WhenTold}, every entry in the log must be durable and committed. */
     void become(CommitRule rule) {
         if (rule.equals(rule())) return;
         switch (rule) {

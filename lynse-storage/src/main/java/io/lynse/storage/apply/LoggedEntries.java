@@ -12,10 +12,10 @@ import io.lynse.storage.log.WriteAheadLog;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Entries read back from the log and decoded, for the most part one after the other. For one thread. */
+/** Reads and decodes entries from the log. It is optimized for sequential access. Not thread-safe. */
 public final class LoggedEntries implements AutoCloseable {
 
-    /** An entry, whose vectors lie in memory that closing it frees. */
+    /** A decoded entry. Closing it frees the memory of its vectors. */
     record Read(Decoded decoded, int payloadBytes, RequestMemory memory) implements AutoCloseable {
         @Override
         public void close() {
@@ -28,7 +28,7 @@ public final class LoggedEntries implements AutoCloseable {
     private final WriteAheadLog wal;
     private final DatasetFormat format;
     private @Nullable LogReader reader;
-    private Lsn next = Lsn.NONE; // the entry before which the reader stands
+    private Lsn next = Lsn.NONE; // The entry that the reader returns next.
 
     public LoggedEntries(WriteAheadLog wal, DatasetFormat format) {
         this.wal = wal;
@@ -36,9 +36,10 @@ public final class LoggedEntries implements AutoCloseable {
     }
 
     /**
-     * The caller closes it when it is applied.
-     * @param lsn an entry that is in the log
-     * @throws EngineOpenException if a newer program wrote it
+     * Reads an entry. The caller must close the result after applying it.
+     *
+     * @param lsn the LSN of an entry in the log
+     * @throws EngineOpenException if a newer version of Lynse wrote the entry
      */
     Read at(Lsn lsn) {
         LogReader from = reader;
@@ -59,8 +60,8 @@ public final class LoggedEntries implements AutoCloseable {
 
     private Read decode(LogEntry entry, RequestMemory memory) {
         if (!format.supports(entry.type(), entry.version())) {
-            throw new EngineOpenException("the log entry at LSN " + entry.lsn() + " has type " + entry.type() + ", version " + entry.version()
-                    + ", which this program does not know; start the newer program that wrote it");
+            throw new EngineOpenException("the log entry at LSN " + entry.lsn() + " has type " + entry.type() + " and version " + entry.version()
+                    + ", which this build does not support; run the newer version of Lynse that wrote it");
         }
         return new Read(format.decodeEntry(entry.type(), entry.version(), entry.payload()), entry.payload().remaining(), memory);
     }

@@ -21,19 +21,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of an entry: parsed by whoever submits it, appended to the log, forced to disk together with those beside it, and
- * applied when it is committed ({@link ApplyThread}). While one group is applied the log forces the next.
+ * The write path. The submitting thread parses an entry and appends it to the log. The log fsyncs concurrent entries together, and {@link ApplyThread} applies each entry once it is committed. The log fsyncs the next batch while the previous one is applied.
  *
- * <p>A request that comes again, by its write id, is not appended again: it waits for the first, or is answered by what that did.
+ * <p>A retry with the same write id is not appended again. It waits for the first attempt or receives the cached result.
  *
- * <p>What waits is bounded in bytes. When the disk fails nothing more is taken: entries that may or may not be on it are
- * answered as unknown.
+ * <p>The queue is bounded in bytes. After a disk failure the pipeline rejects new entries, and entries that may or may not be on disk fail with an unknown outcome.
  */
 public final class Pipeline implements AutoCloseable {
 
-    private static final String MEMBER = "this node is a member of a shard group: its primary orders all writes";
+    private static final String MEMBER = "this node is a member of a shard group: writes must go through the group's primary";
     static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final int ENTRY_BYTES = 1024; // of the objects around an entry, about
+    private static final int ENTRY_BYTES = 1024; // approximate object overhead per entry
 
     private final WriteAheadLog wal;
     private final Applier applier;
@@ -42,7 +40,7 @@ public final class Pipeline implements AutoCloseable {
     private final QueueBudget budget;
     private final Duration queueWait;
     private final DiskGuard disk;
-    private final ReentrantLock order = new ReentrantLock(); // what waits to be applied has the log's order; nobody appends while the log is cut
+    private final ReentrantLock order = new ReentrantLock(); // keeps the apply queue in log order, and blocks appends during truncation
     private boolean stopped;
 
     public Pipeline(WriteAheadLog wal, Applier applier, ApplyThread applying, DatasetFiles files, QueueBudget budget, Duration queueWait,
@@ -73,7 +71,7 @@ public final class Pipeline implements AutoCloseable {
     Admitted admit(ParsedEntry entry) {
         LynseError invalid = entry.decoded().entry().invalidReason();
         if (invalid != null) throw new LynseException(invalid);
-        if (wal.isStalled()) throw new LynseException(stalled()); // also below; here so that nobody queues behind one who waits for the log
+        if (wal.isStalled()) throw new LynseException(stalled()); // checked again later; failing here avoids queuing behind a blocked append
         long bytes = entry.payload().remaining() + (long) ENTRY_BYTES;
         try {
             if (!budget.acquire(bytes, queueWait)) throw new LynseException(new LynseError.Overloaded("too many writes are waiting", RETRY_AFTER));
@@ -85,11 +83,11 @@ public final class Pipeline implements AutoCloseable {
     }
 
     /**
-     * Appends an entry at its place, whether or not its request came before: that is decided when it is applied.
+     * Appends an entry at the given LSN, even if it is a duplicate. Duplicates are detected when they are applied.
      *
-     * @return completes when it is applied; fails with OutcomeUnknown when nobody can know
-     * @throws IllegalStateException if another entry stands there
-     * @throws LogFailedException    if the log takes nothing any more
+     * @return a future that completes when the entry is applied, or fails with OutcomeUnknown
+     * @throws IllegalStateException if {@code lsn} is not the next LSN of the log
+     * @throws LogFailedException if the log no longer accepts entries
      */
     CompletableFuture<Applied> append(Lsn lsn, Epoch epoch, Admitted admitted) {
         ParsedEntry entry = admitted.entry();
@@ -107,19 +105,19 @@ public final class Pipeline implements AutoCloseable {
         }
     }
 
-    /** Why an entry should not be appended now; null: nothing speaks against it. */
+    /** Returns the reason to reject an entry now, or null if it can be appended. */
     @Nullable LynseError refusal(ParsedEntry entry) {
         String broken = applying.failure();
         if (broken == null) broken = trouble(entry.decoded().entry());
         return broken != null ? unavailable(broken) : noRoom(entry.decoded().entry(), entry.payload().remaining());
     }
 
-    /** Whether a request with this write id is in the log, and remembered. */
+    /** Returns whether an entry with this write id is in flight or in the deduplication table. */
     public boolean knows(WriteId id) {
         return applying.inFlight(id) != null || applier.memory().find(id, wal.lastLsn().next()) != null;
     }
 
-    /** Runs a task while nothing is appended by {@link #submit}. */
+    /** Runs a task while {@link #submit} is blocked from appending. */
     void exclusively(Runnable task) {
         order.lock();
         try {
@@ -130,7 +128,7 @@ public final class Pipeline implements AutoCloseable {
         }
     }
 
-    /** Applies what is committed of what was appended, and takes nothing more. */
+    /** Stops accepting entries and applies those that are already committed. */
     @Override
     public void close() {
         order.lock();
@@ -143,7 +141,11 @@ public final class Pipeline implements AutoCloseable {
         applying.stop(wal.lastLsn());
     }
 
-    /** @param appended what is returned if the entry was appended now */
+    /**
+     * Appends an entry unless it is rejected or is a duplicate.
+     *
+     * @param appended the future to return if this call appends the entry
+     */
     private CompletableFuture<Applied> append(Epoch epoch, ParsedEntry entry, long bytes, CompletableFuture<Applied> appended) {
         Decoded decoded = entry.decoded();
         order.lock();
@@ -157,7 +159,7 @@ public final class Pipeline implements AutoCloseable {
             LynseError refusal = refusal(entry);
             if (refusal != null) return refused(refusal);
             Lsn lsn = append(epoch, entry);
-            // From here on the entry may be on disk: whatever fails now is told by the future, as an unknown outcome.
+            // The entry may now be on disk, so any later failure is reported through the future as an unknown outcome.
             applying.add(new Submitted(lsn, decoded, bytes, appended));
             wal.requestSync();
             return appended;
@@ -179,21 +181,21 @@ public final class Pipeline implements AutoCloseable {
         }
     }
 
-    /** What a request that came before gets; null: it comes for the first time. */
+    /** Returns the result for a retried request, or null if this is the first attempt. */
     @Nullable CompletableFuture<Applied> known(Decoded decoded) {
-        // In this order: an entry is remembered before it is in flight no more.
+        // The order matters: an entry enters the deduplication table before it leaves the in-flight map.
         Submitted first = applying.inFlight(decoded.writeId());
         if (first != null) return first.decoded().digest() == decoded.digest() ? first.result() : refused(new LynseError.KeyReused());
         Remembered done = applier.memory().find(decoded.writeId(), wal.lastLsn().next());
         if (done == null) return null;
         if (done.isUnresolved()) {
-            return refused(new LynseError.OutcomeUnknown("the write is in the log and not applied: " + trouble(decoded.entry())));
+            return refused(new LynseError.OutcomeUnknown("the write is in the log but has not been applied: " + trouble(decoded.entry())));
         }
         return CompletableFuture.completedFuture(done.answer(decoded, applier.state().catalog()::describe));
     }
 
     private static LynseError stalled() {
-        return unavailable("the disk of this node is full: the log has no room; it goes on by itself when space is freed");
+        return unavailable("the disk of this node is full and the log cannot grow; writes resume automatically when space is freed");
     }
 
     private @Nullable LynseError noRoom(Operation entry, int bytes) {

@@ -4,13 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Bytes of entries that are accepted and not yet applied. An entry above the whole budget is taken when it is alone. Served in the order
- * of asking, so that a stream of small entries does not keep a large one waiting for ever.
- */
+/** Limits the bytes of entries that are accepted but not yet applied. An entry larger than the whole budget is admitted when the queue is empty. Waiters are served in FIFO order, so that a stream of small entries cannot starve a large one. */
 public final class QueueBudget {
 
-    private static final int UNIT = 1024; // of a permit: their number is an int
+    private static final int UNIT = 1024; // bytes per permit, because the permit count is an int
 
     private final int units;
     private final Semaphore free;
@@ -20,7 +17,7 @@ public final class QueueBudget {
         free = new Semaphore(units, true);
     }
 
-    /** Waits for room. @return whether there was some in time */
+    /** Waits for capacity, and returns whether it was acquired before the timeout. */
     boolean acquire(long bytes, Duration wait) throws InterruptedException {
         return free.tryAcquire(units(bytes, units), wait.toNanos(), TimeUnit.NANOSECONDS);
     }

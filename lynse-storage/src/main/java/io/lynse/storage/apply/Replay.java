@@ -14,14 +14,18 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings catalog and collections from the state of the files to the last committed entry of the log. */
+/** Replays the log to bring the catalog and the collections from their on-disk state to the last committed entry. */
 public final class Replay {
 
     private static final Logger log = LoggerFactory.getLogger(Replay.class);
 
     private Replay() {}
 
-    /** @throws DamagedCopyException if the log lacks what the catalog stands on: then nothing may be done to the files */
+    /**
+     * Verifies that the log covers the catalog's LSN.
+     *
+     * @throws DamagedCopyException if it does not; the caller must then leave all files unchanged
+     */
     public static void check(WriteAheadLog wal, AppliedState catalog) {
         if (wal.lastLsn().compareTo(catalog.lsn()) < 0) {
             throw new DamagedCopyException("the log ends at LSN " + wal.lastLsn() + " and the catalog is at " + catalog.lsn() + ": log files are missing");
@@ -33,16 +37,18 @@ public final class Replay {
     }
 
     /**
-     * @param committed the last entry that is known to be; what stands behind it is not applied
-     * @throws EngineOpenException if the log has what this program does not know
+     * Replays all committed entries that the catalog or a collection lacks.
+     *
+     * @param committed the last entry known to be committed; later entries are not applied
+     * @throws EngineOpenException if the log contains an entry that this version does not support
      */
     public static void run(WriteAheadLog wal, DatasetFormat format, Applier applier, DatasetFiles files, Lsn committed) {
         giveUpWhatTheLogLacks(wal, applier.state(), files);
-        // A collection that is given up may have needed entries from before the log's first: they would not help it, nor hinder the others.
+        // A failed collection may need entries from before the start of the log. Starting at the first available entry still covers all other collections.
         catchUp(wal, format, applier, Collections.max(List.of(appliedByAll(applier.state(), files).next(), wal.firstLsn())), committed);
     }
 
-    /** Applies the entries from one to another to every collection that lacks them. */
+    /** Applies a range of entries to every collection that lacks them. */
     public static void catchUp(WriteAheadLog wal, DatasetFormat format, Applier applier, Lsn from, Lsn committed) {
         long entries = 0;
         try (var logged = new LoggedEntries(wal, format)) {
@@ -60,22 +66,22 @@ public final class Replay {
         try {
             applier.apply(lsn, decoded);
         } catch (CollectionUnavailableException unavailable) {
-            // Named where it happened; the entry waits in the log.
+            // The failure was logged where it occurred. The entry stays in the log.
         }
     }
 
-    /** One bad collection keeps no other from opening. */
+    /** Marks collections as unavailable if the log no longer has the entries they need, so that the others can still open. */
     private static void giveUpWhatTheLogLacks(WriteAheadLog wal, AppliedState state, DatasetFiles files) {
         for (StoredCollection collection : state.catalog().storedCollections()) {
             Lsn from = collection.covered(files.appliedLsn(collection.id()));
             if (wal.firstLsn().value() > from.value() + 1 && files.unavailableReason(collection.id()) == null) {
                 files.markUnavailable(collection.id(), from, new CollectionUnavailableException(
-                        "its files end at LSN " + from + " and the log begins at " + wal.firstLsn(), new IllegalStateException("a gap")));
+                        "its files end at LSN " + from + " but the log begins at " + wal.firstLsn(), new IllegalStateException("gap between the collection's files and the log")));
             }
         }
     }
 
-    /** The last entry that these collections, as they were just opened, and the catalog hold: a replay begins behind it. */
+    /** Returns the last entry that the catalog and all newly opened collections contain. Replay starts after it. */
     private static Lsn appliedByAll(AppliedState state, DatasetFiles files) {
         return state.catalog().coveredByAll(state.lsn(), files::appliedLsn);
     }

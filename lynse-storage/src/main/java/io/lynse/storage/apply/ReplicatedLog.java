@@ -56,10 +56,7 @@ public final class ReplicatedLog {
         return applying.rule();
     }
 
-    /**
-     * Changes who says what is committed, durably; the engine opens with this rule from then on. Everything that was appended before
-     * is durable then, and committed. Waits for the disk.
-     */
+    /** Durably changes the commit rule, which also applies after a restart. All entries appended before the call become durable and committed. Blocks on disk I/O. */
     public void commitBy(CommitRule rule) {
         pipeline.exclusively(() -> {
             wal.sync(wal.lastLsn()).join();
@@ -67,7 +64,7 @@ public final class ReplicatedLog {
         });
     }
 
-    /** The first entry still here that can be read; when there is none, the LSN that the next entry will get. */
+    /** Returns the LSN of the first readable entry, or the next LSN if there is none. */
     public Lsn firstLsn() {
         return wal.retention().firstUsable();
     }
@@ -80,7 +77,7 @@ public final class ReplicatedLog {
         return wal.retention().passOver(damaged);
     }
 
-    /** The last entry, durable or not. */
+    /** Returns the LSN of the last entry, which may not be durable yet. */
     public Lsn lastLsn() {
         return wal.lastLsn();
     }
@@ -89,7 +86,7 @@ public final class ReplicatedLog {
         return wal.durableLsn();
     }
 
-    /** The last entry that may be applied: it is committed and durable here. */
+    /** Returns the LSN of the last entry that may be applied: it is committed and locally durable. */
     public Lsn committedLsn() {
         return applying.look(commitment::committed);
     }
@@ -98,31 +95,34 @@ public final class ReplicatedLog {
         return applier.appliedLsn();
     }
 
-    /** The epochs of this log with the LSN at which each ends, ascending: what two members compare before one truncates. */
+    /** Returns the epochs of this log with their last LSNs, in ascending order. Two members compare these before one truncates its log. */
     public List<EpochEnd> epochs() {
         return wal.epochs();
     }
 
-    /** Entries, or frames of them, for a follower; errors as {@link WriteAheadLog#read}. */
+    /** Opens a reader of entries or frames for a follower. Throws as {@link WriteAheadLog#read}. */
     public LogReader read(Lsn from) {
         return wal.read(from);
     }
 
     /**
-     * Takes over an entry that another member appended, frame by frame; how far it is, the appender tells. It is forced when
-     * {@link #requestSync} is called. Waits for room in memory.
+     * Begins to append an entry received from another member, frame by frame. The returned appender reports the progress. The entry is fsynced after {@link #requestSync}. Blocks until buffer space is available.
      *
-     * @param lsn the one behind {@link #lastLsn}
-     * @throws IllegalArgumentException if the LSN is another, or the epoch is behind the log's
+     * @param lsn the LSN that follows {@link #lastLsn}
+     * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is older than the log's last epoch
      */
     public EntryAppender begin(Lsn lsn, Epoch epoch, int type, int version, long payloadBytes) {
         EntryAppender entry = wal.begin(epoch, type, version, payloadBytes);
         if (entry.lsn().equals(lsn)) return entry;
         entry.close();
-        throw new IllegalArgumentException("entry " + lsn + " does not follow the log, whose next is " + entry.lsn());
+        throw new IllegalArgumentException("entry " + lsn + " does not follow the log, whose next LSN is " + entry.lsn());
     }
 
-    /** Takes over a whole entry and has it made durable. @throws IllegalArgumentException as {@link #begin} */
+    /**
+     * Appends a complete entry received from another member and requests an fsync.
+     *
+     * @throws IllegalArgumentException as {@link #begin}
+     */
     public void append(Lsn lsn, Epoch epoch, int type, int version, ByteBuffer payload) {
         try (EntryAppender entry = begin(lsn, epoch, type, version, payload.remaining())) {
             entry.add(payload);
@@ -158,19 +158,20 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Appends an entry at which every member sums up its rows, and has it made durable. Nobody waits for it.
-     * @param lsn the one behind {@link #lastLsn}
+     * Appends an entry at which every member computes a checksum of its rows, and requests an fsync. Does not wait for the entry.
+     *
+     * @param lsn the LSN that follows {@link #lastLsn}
      */
     public void appendSum(Lsn lsn, Epoch epoch) {
         append(lsn, epoch, EntryType.SUM_ROWS_VALUE, CHECKSUM_ENTRY_VERSION, ByteBuffer.allocate(0));
     }
 
-    /** What a request that came before gets, by its write id: now, or when the first is applied. Null: it is not known here. */
+    /** Returns the result for a retried request, which completes when the first attempt is applied. Returns null if the write id is unknown. */
     public @Nullable CompletableFuture<Applied> repeated(ParsedEntry entry) {
         return pipeline.known(entry.decoded());
     }
 
-    /** From now on it is told of every entry that is applied. One listener at a time. */
+    /** Sets the listener that is notified of every applied entry. There is at most one. */
     public void listenApplied(AppliedListener listener) {
         applying.tell(listener);
     }
@@ -180,12 +181,12 @@ public final class ReplicatedLog {
         summing.tell(listener);
     }
 
-    /** Whether the disk is full, and what was appended waits for room. */
+    /** Returns whether appended entries are blocked because the disk is full. */
     public boolean isStalled() {
         return wal.isStalled();
     }
 
-    /** Has everything appended so far made durable; listeners hear of it. */
+    /** Requests an fsync of all appended entries. Durability listeners are notified when it completes. */
     public void requestSync() {
         wal.requestSync();
     }
@@ -200,10 +201,10 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Everything up to {@code lsn} is committed: it is applied as soon as it is durable here. A lower LSN than before changes nothing.
+     * Marks all entries up to {@code lsn} as committed. Each is applied once it is locally durable. An LSN below the current commit LSN is ignored.
      *
-     * @throws IllegalArgumentException if the entry is not in this log: what will stand there later may be another
-     * @throws IllegalStateException    under {@link CommitRule.WhenDurable}
+     * @throws IllegalArgumentException if the entry is not in this log, because a different entry could later get that LSN
+     * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void commitUpTo(Lsn lsn) {
         pipeline.exclusively(() -> {
@@ -214,10 +215,10 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Removes the entries from {@code lsn} on, durably when it returns. Those who wait for one of them hear that its outcome is unknown.
+     * Durably removes the entries from {@code lsn} on. Requests that wait for one of them fail with an unknown outcome.
      *
-     * @throws IllegalArgumentException if one of them is committed, or {@code lsn} is not in the log nor next to come
-     * @throws IllegalStateException    under {@link CommitRule.WhenDurable}
+     * @throws IllegalArgumentException if one of the entries is committed, or {@code lsn} is neither in the log nor the next LSN
+     * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void truncateFrom(Lsn lsn) {
         pipeline.exclusively(() -> {
@@ -240,15 +241,15 @@ public final class ReplicatedLog {
     }
 
     /**
-     * A registered follower has everything up to here on disk, after its log was reconciled with this one.
+     * Records that a registered follower, whose log was reconciled with this one, has fsynced all entries up to an LSN.
      *
-     * @param upTo lower than before if it had to cut its log
+     * @param upTo may be lower than before if the follower truncated its log
      */
     public void confirmed(NodeId member, Lsn upTo) {
         wal.retention().confirmed(member, upTo);
     }
 
-    /** It is no follower any more. */
+    /** Stops retaining the log for a follower. */
     public void forget(NodeId member) {
         wal.retention().forget(member);
     }
@@ -262,6 +263,6 @@ public final class ReplicatedLog {
     }
 
     private void requireToldRule() {
-        if (rule() instanceof CommitRule.WhenDurable) throw new IllegalStateException("this node is its own authority: what is durable is committed");
+        if (rule() instanceof CommitRule.WhenDurable) throw new IllegalStateException("not allowed on a standalone node, where entries are committed as soon as they are durable");
     }
 }

@@ -6,9 +6,9 @@ import io.lynse.storage.entry.Decoded;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An entry that was submitted here, in the log.
+ * A locally submitted entry that has been appended to the log.
  *
- * @param bytes  reserved for it
- * @param result completes when it is applied
+ * @param bytes the queue capacity reserved for the entry
+ * @param result completes when the entry is applied
  */
 record Submitted(Lsn lsn, Decoded decoded, long bytes, CompletableFuture<Applied> result) {}

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The entries that were submitted here and are not applied yet, and those who wait for their answers. Guarded by the lock of the
- * {@link ApplyThread}, but for {@link #inFlight} and the answers, which are given outside it.
- */
+/** Tracks the locally submitted entries that are not applied yet, with their futures. Guarded by the lock of {@link ApplyThread}, except for {@link #inFlight} and the completion of futures, which happen outside the lock. */
 final class SubmittedEntries {
 
     private final QueueBudget budget;
@@ -24,43 +21,43 @@ final class SubmittedEntries {
         this.budget = budget;
     }
 
-    /** The entry with this id; null: there is none. Safe for use by several threads. */
+    /** Returns the entry with this write id, or null if there is none. Thread-safe. */
     @Nullable Submitted inFlight(WriteId id) {
         return inFlight.get(id);
     }
 
-    /** @param entry comes behind all others */
+    /** Adds an entry, whose LSN must be higher than all others. */
     void add(Submitted entry) {
         waiting.add(entry);
         if (!entry.decoded().writeId().equals(WriteId.NONE)) inFlight.put(entry.decoded().writeId(), entry);
     }
 
-    /** Takes the first entry out if it is that one; null: that one was not submitted here. */
+    /** Removes and returns the first entry if it has this LSN. Returns null if that entry was not submitted locally. */
     @Nullable Submitted take(Lsn lsn) {
         Submitted first = waiting.peekFirst();
         return first != null && first.lsn().equals(lsn) ? waiting.removeFirst() : null;
     }
 
-    /** Takes out the entries from that one on. */
+    /** Removes and returns the entries from this LSN on. */
     List<Submitted> takeFrom(Lsn lsn) {
         List<Submitted> taken = waiting.stream().filter(entry -> entry.lsn().compareTo(lsn) >= 0).toList();
         waiting.removeIf(entry -> entry.lsn().compareTo(lsn) >= 0);
         return taken;
     }
 
-    /** Answers one that was taken out. */
+    /** Completes an entry that was removed. */
     void applied(Submitted entry, Applied result) {
         forget(entry);
         entry.result().complete(result);
     }
 
-    /** Answers one that was taken out, or never added. */
+    /** Fails an entry that was removed or never added. */
     void failed(Submitted entry, LynseException why) {
         forget(entry);
         entry.result().completeExceptionally(why);
     }
 
-    /** From here on its result is remembered, or nobody will know it. */
+    /** Releases an entry whose result is now in the deduplication table or will never be known. */
     private void forget(Submitted entry) {
         inFlight.remove(entry.decoded().writeId(), entry);
         budget.release(entry.bytes());

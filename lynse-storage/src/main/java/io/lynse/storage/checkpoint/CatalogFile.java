@@ -26,20 +26,21 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * The catalog on disk, replaced as a whole:
+ * The catalog file, which is always replaced atomically. Numbers are little-endian.
  * <pre>
- *  0  8  "LYNSECAT"
- *  8  4  version, 1; little-endian, as everything here
- * 12  4  CRC32C of the rest
- * 16  n  CatalogState
+ * byte size
+ *    0    8  "LYNSECAT"
+ *    8    4  format version, 1
+ *   12    4  CRC32C of the remaining bytes
+ *   16    n  CatalogState message
  * </pre>
  */
 public final class CatalogFile {
 
     /**
-     * @param folded  per collection: its files hold every entry up to here
-     * @param logFrom in a pinned catalog: the first entry of the log that it needs
-     * @param commits in a pinned catalog, per collection: generation of the Lucene commit that it stands on; 0: there is none
+     * @param folded for each collection, the LSN up to which its files contain all entries
+     * @param logFrom in a pinned catalog, the first log entry that it needs
+     * @param commits in a pinned catalog, the generation of each collection's Lucene commit, or 0 if it has none
      */
     public record Content(Applier.Image applied, Map<CollectionId, Lsn> folded, Lsn logFrom, Map<CollectionId, Long> commits) {
 
@@ -47,7 +48,7 @@ public final class CatalogFile {
             return applied.state();
         }
 
-        /** The files of every collection, and this one, hold every entry up to here, at least. */
+        /** Returns the LSN up to which the catalog and the files of all collections contain every entry. */
         public Lsn covered() {
             return state().catalog().coveredByAll(state().lsn(), id -> folded.getOrDefault(id, Lsn.NONE));
         }
@@ -65,17 +66,17 @@ public final class CatalogFile {
         this.format = format;
     }
 
-    /** @throws java.io.UncheckedIOException if the disk refuses */
+    /** @throws java.io.UncheckedIOException on an I/O error */
     void write(Applier.Image applied, Function<CollectionId, Lsn> folded) {
         write(applied, folded, Lsn.NONE, _ -> 0L);
     }
 
-    /** With what a pinned one has besides, see {@link Content}. */
+    /** Writes the catalog with the additional fields of a pinned checkpoint. See {@link Content}. */
     void write(Applier.Image applied, Function<CollectionId, Lsn> folded, Lsn logFrom, Function<CollectionId, Long> commit) {
         AtomicFile.write(file, bytes(applied, folded, logFrom, commit));
     }
 
-    /** The content of such a file. */
+    /** Encodes a catalog file. */
     public static byte[] bytes(Applier.Image applied, Function<CollectionId, Lsn> folded, Lsn logFrom, Function<CollectionId, Long> commit) {
         AppliedState state = applied.state();
         var out = CatalogState.newBuilder()
@@ -94,7 +95,12 @@ public final class CatalogFile {
         return content.put(MAGIC).putInt(VERSION).putInt(crc(body)).put(body).array();
     }
 
-    /** What was written last; nothing when there is no file. @throws DamagedCopyException if it is not what was written; EngineOpenException if a newer program wrote it */
+    /**
+     * Reads the catalog. Returns {@link Content#NONE} if the file does not exist.
+     *
+     * @throws DamagedCopyException if the file is corrupt
+     * @throws EngineOpenException if a newer version of Lynse wrote it
+     */
     public Content read() {
         return readIfExists().orElseGet(this::emptyContent);
     }
@@ -109,15 +115,15 @@ public final class CatalogFile {
     }
 
     private Content parse(byte[] content) {
-        if (content.length < HEADER || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw damaged("it is no catalog");
+        if (content.length < HEADER || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw damaged("invalid file header");
         ByteBuffer header = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
         if (version != VERSION) {
-            throw new EngineOpenException("the catalog " + file + " has version " + version + ", this program knows " + VERSION
-                    + "; start the newer program");
+            throw new EngineOpenException("the catalog " + file + " has format version " + version + ", but this build supports version " + VERSION
+                    + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER, content.length);
-        if (header.getInt() != crc(body)) throw damaged("its checksum does not fit");
+        if (header.getInt() != crc(body)) throw damaged("checksum mismatch");
         try {
             return content(CatalogState.parseFrom(body));
         } catch (InvalidProtocolBufferException | RuntimeException wrong) {
@@ -125,7 +131,7 @@ public final class CatalogFile {
         }
     }
 
-    /** Removes the file, durably; it need not be there. */
+    /** Durably deletes the file if it exists. */
     public void delete() {
         AtomicFile.delete(file);
     }
@@ -147,7 +153,7 @@ public final class CatalogFile {
     }
 
     private DamagedCopyException damaged(String why) {
-        return new DamagedCopyException("the catalog " + file + " is damaged (" + why + ")");
+        return new DamagedCopyException("the catalog " + file + " is corrupt (" + why + ")");
     }
 
     private static int crc(byte[] bytes) {

@@ -67,7 +67,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private volatile boolean unpinWanted;
     private volatile boolean logKept;
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
-    private Lsn covered = Lsn.NONE; // by the last checkpoint; guarded by running
+    private Lsn covered = Lsn.NONE; // The LSN that the last checkpoint covers. Guarded by checkpointLock.
 
     private final TaskGroup tasks;
     private boolean started;
@@ -91,12 +91,12 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         void revoke();
     }
 
-    /** Gives what is applied between two entries. */
+    /** Captures the applied state between two entries. */
     public interface Source {
         Applier.Image capture();
     }
 
-    /** @param appliedLsn every entry up to here is applied */
+    /** @param appliedLsn supplies the LSN up to which all entries are applied */
     public Checkpoints(
             CatalogFile file, PinnedCheckpoint pinned, DatasetFiles files, WriteAheadLog wal, WriteMemory memory, Supplier<Lsn> appliedLsn,
             Source source, Limits limits, TaskGroup tasks) {
@@ -113,7 +113,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         this.tasks = tasks;
     }
 
-    /** @param found what the checkpoint that was found on disk covers */
+    /** @param found the LSN that the checkpoint on disk covers */
     public void start(Lsn found) {
         covered = found;
         lock.lock();
@@ -140,25 +140,22 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** None is taken in the background while this says so; pins lapse and the log is trimmed all the same. */
+    /** Skips background checkpoints while the condition is true. Pins still expire, and the log is still trimmed. */
     public void holdBackWhile(BooleanSupplier full) {
         noRoom = full;
     }
 
-    /** Followers keep nothing of the log while this says so. */
+    /** Stops retaining the log for followers while the condition is true. */
     public void leaveFollowersBehindWhile(BooleanSupplier low) {
         lowRoom = low;
     }
 
-    /**
-     * From now on the log is not trimmed, not even while the disk is low: a copy that was given up gives nobody its files, so a replica that is behind has
-     * the log alone to become level, and to save what was acknowledged here.
-     */
+    /** Permanently stops trimming the log, even when disk space is low. A node that is marked for rebuild serves no snapshots. Its log is then the only way for a lagging replica to catch up and preserve the writes that this node acknowledged. */
     public void keepLog() {
         logKept = true;
     }
 
-    /** Asks for a checkpoint, whatever was applied. Does not wait. */
+    /** Requests a checkpoint without waiting for it, even if nothing was applied. */
     public void soon() {
         lock.lock();
         try {
@@ -168,15 +165,16 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** Space is wanted: lets go of what is kept for copies, and asks for a checkpoint if there is room for one. Does not wait. */
+    /** Frees disk space in the background: expires all pins, and takes a checkpoint if there is enough space for one. */
     public void makeRoom() {
         unpinWanted = true;
         soon();
     }
 
     /**
-     * Takes a checkpoint and pins it, see {@link PinnedCheckpoint}.
-     * @return the last LSN that every healthy collection's files and the catalog hold
+     * Takes a checkpoint and pins it. See {@link PinnedCheckpoint}.
+     *
+     * @return the LSN that the catalog and the files of every healthy collection cover
      */
     public Lsn pinned() {
         return checkpoint(source, pinned::take);
@@ -204,13 +202,13 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         leases.remove(lease);
     }
 
-    /** Takes a checkpoint, pins nothing and lets go of what was pinned: the last one. */
+    /** Takes the final checkpoint, after releasing all pins. It is not pinned. */
     public Lsn last(Source applied) {
         unpin();
         return checkpoint(applied, _ -> true);
     }
 
-    /** Lets go of what is kept for copies, and of what other nodes copy. */
+    /** Releases the pinned checkpoint and ends all snapshot leases. */
     public void unpin() {
         running.lock();
         try {
@@ -221,10 +219,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /**
-     * Opens collections again, which lets go of all their commits but the last. No checkpoint is taken meanwhile: it would put into files what is applied
-     * in part, and call it all.
-     */
+    /** Runs a task that reopens collections, which deletes all their commits except the last. Pins are released first. No checkpoint runs during the task, because it would record partially replayed state as complete. */
     public void unpinned(Runnable reopening) {
         running.lock();
         try {
@@ -235,13 +230,13 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** @param hold what was committed, if that is wanted; false: one of its collections was dropped */
+    /** @param hold optionally pins the committed state. It returns false if one of the collections has been dropped in the meantime. */
     private Lsn checkpoint(Source applied, Predicate<Applier.Image> hold) {
         running.lock();
         try {
             forgetBytes();
             Written written = commit(applied);
-            while (!hold.test(written.image)) written = commit(applied); // one was dropped: soon none will be
+            while (!hold.test(written.image)) written = commit(applied); // A collection was dropped concurrently, so try again.
             files.deleteDroppedFolders(written.image.state().lsn(), held());
             covered = coveredOnDisk(written.image.state(), written.folded);
             trim();
@@ -253,18 +248,17 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     }
 
     /**
-     * The entries up to here are needed no more to open these collections again, nor the catalog. A collection is found at the LSN
-     * of its commit or at that which the catalog knows, whichever is later.
+     * Returns the LSN up to which recovery of the catalog and all collections no longer needs the log. A collection recovers from its commit's LSN or its LSN in the catalog, whichever is higher.
      *
-     * @param state  of the catalog on disk
-     * @param folded per collection, in the catalog on disk
+     * @param state the state in the catalog on disk
+     * @param folded each collection's flushed LSN in the catalog on disk
      */
     private Lsn coveredOnDisk(AppliedState state, Map<CollectionId, Lsn> folded) {
         return state.catalog().coveredByAll(
                 state.lsn(), id -> Collections.max(List.of(folded.getOrDefault(id, Lsn.NONE), files.committedLsn(id))));
     }
 
-    /** Lets go of the log that nobody needs: neither a restart from this checkpoint, nor a follower, nor a pin. */
+    /** Trims the log entries that no recovery, follower or pin needs. */
     private void trim() {
         if (logKept) return;
         wal.retention().trimTo(covered.next(), lowRoom.getAsBoolean() ? retention.withoutFollowers() : retention);
@@ -278,7 +272,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return written;
     }
 
-    /** Ends the background work; a last checkpoint is the caller's. */
+    /** Stops the background thread. The caller must take any final checkpoint. */
     @Override
     public void close() {
         lock.lock();
@@ -290,7 +284,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         tasks.closeAndWait();
     }
 
-    /** @param folded per collection, as the catalog on disk says: what is known only here must not move the log */
+    /** @param folded each collection's flushed LSN as written to the catalog file. Only these durable values may be used to trim the log. */
     private record Written(Applier.Image image, Map<CollectionId, Lsn> folded) {}
 
     private Written writeCatalog(Source applied) {
@@ -321,21 +315,21 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     unpinWanted = false;
                     wal.retention().lapsePins();
                 }
-                // Neither this nor a trim takes room. What does can wait: the log has everything, and the next interval tries again.
+                // Expiring pins and trimming need no disk space. Other work can wait for the next interval, because the log has all data.
                 switch (noRoom.getAsBoolean() ? Wanted.TRIM : now) {
                     case ALL -> checkpoint(source, _ -> true);
                     case CATALOG -> writeCatalog(source);
                     case TRIM -> {
                         trim();
-                        // Without the catalog, which is small, a drop would free nothing where space is wanted most.
+                        // Write the small catalog anyway, or a drop would free nothing on a full disk.
                         if (files.hasDroppedFolders()) writeCatalog(source);
                     }
-                    case NOTHING -> throw new IllegalStateException("answered above");
+                    case NOTHING -> throw new IllegalStateException("unreachable: NOTHING is handled above");
                 }
             } catch (LogFailedException told) {
-                // Whoever writes is told, and the log has said it once.
-            } catch (RuntimeException | Error failed) { // without this thread the log would grow until the disk is full
-                // The log still has everything; the next one tries again.
+                // The log has already reported the failure, and writers receive it.
+            } catch (RuntimeException | Error failed) { // Keep this thread alive, or the log would grow until the disk is full.
+                // The log still has all data, and the next checkpoint retries.
                 log.atWarn().setCause(failed).log("checkpoint failed");
             } finally {
                 running.unlock();
@@ -365,7 +359,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         try {
             Duration left = taskActive ? interval : interval.minusNanos(System.nanoTime() - intervalStartNanos);
             if (!left.isPositive()) {
-                want(appliedBytes > 0 ? Wanted.ALL : Wanted.TRIM); // followers went on, pins lapsed
+                want(appliedBytes > 0 ? Wanted.ALL : Wanted.TRIM); // Trim even when idle, because followers may have advanced or pins expired.
                 left = interval;
             }
             tasks.schedule(this::checkInterval, left);

@@ -13,16 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a directory of a copy that was taken while a node wrote to the original. A plain copy reads one file after the other, so
- * it holds no one moment: the catalog may be ahead of the log or behind a collection, a commit may name files that were not there
- * yet, and in the log a later frame may be there and an earlier one not. What it does hold is the {@link PinnedCheckpoint}, and
- * every entry that was durable when the copying began.
+ * Recovers a data directory that was copied while its node was running. A plain copy reads the files one by one, so it is not a consistent snapshot. The catalog may be ahead of the log or behind a collection, a commit may refer to missing files, and the log may have gaps. The copy does contain the {@link PinnedCheckpoint} and every entry that was durable when copying started.
  *
- * <p>So each collection goes back to its pinned commit, the catalog to the pinned one, and the log ends at its first gap. What
- * opens then is the state of one LSN, at least that of the last acknowledged entry before the copying began. In a directory that
- * is no copy a gap remains what it is, damage.
+ * <p>Recovery therefore rolls the catalog and each collection back to the pinned checkpoint, and ends the log at its first gap. The result is the state at one LSN, which includes every write acknowledged before copying started. In a directory that is not a copy, a gap still counts as corruption.
  *
- * <p>A crash in the middle changes nothing: the pinned files are needed to the end, and the last step is to call it no copy.
+ * <p>Recovery can be repeated after a crash, because the pinned files are kept throughout and the directory stops counting as a copy only in the last step.
  */
 public final class CopiedDirectory {
 
@@ -30,7 +25,7 @@ public final class CopiedDirectory {
 
     private CopiedDirectory() {}
 
-    /** Does nothing to a directory that is no copy, or was copied without a pinned checkpoint: while its node did not run. */
+    /** Recovers the directory if necessary. No recovery is needed if it is not a copy, or if it has no pinned checkpoint because it was copied from a stopped node. */
     public static void restore(DataDirectory directory, DatasetFormat format, LogSettings settings, Path wal, Path collections, CatalogFile catalog, CatalogFile pinned) {
         CatalogFile.Content found = directory.isCopy() ? pinned.readIfExists().orElse(null) : null;
         if (found != null) {
@@ -41,7 +36,7 @@ public final class CopiedDirectory {
             }
             catalog.write(found.applied(), id -> found.folded().getOrDefault(id, Lsn.NONE));
             log.atWarn().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId())
-                    .addKeyValue("checkpoint_lsn", found.state().lsn()).addKeyValue("lsn", last).log("data directory is a copy of a running node's");
+                    .addKeyValue("checkpoint_lsn", found.state().lsn()).addKeyValue("lsn", last).log("recovered a data directory that was copied from a running node");
         }
         directory.settle();
     }
@@ -50,7 +45,7 @@ public final class CopiedDirectory {
         Path folder = collections.resolve(id.toString());
         long generation = found.commits().getOrDefault(id, 0L);
         if (generation > 0) format.restoreCommit(folder, generation, committed);
-        // Never committed until then, so that the log has all of it. Else it was unavailable, and stays so.
+        // Without a commit or a flushed LSN, the log has all of the collection's data. With only a flushed LSN, the collection was unavailable and stays so.
         else if (found.folded().getOrDefault(id, Lsn.NONE).equals(Lsn.NONE)) format.deleteFolder(folder);
     }
 }

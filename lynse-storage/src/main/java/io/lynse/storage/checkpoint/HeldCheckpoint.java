@@ -14,22 +14,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a checkpoint, kept whatever is written, merged or dropped since: those of the commits that its catalog names, the log from
- * there on, and (for a {@link GivenCheckpoint} only) the folders of collections that were dropped.
+ * Retains the files of a checkpoint despite later writes, merges and drops: the commits that its catalog names, and the log after them. For a {@link GivenCheckpoint}, the directories of dropped collections are retained too.
  *
- * @param image   the catalog that was written with the commits
- * @param folded  per collection: its files hold every entry up to here
- * @param commits of the collections that have one
+ * @param image the catalog that was written with the commits
+ * @param folded for each collection, the LSN up to which its files contain all entries
+ * @param commits the pinned commit of each collection that has one
  */
 public record HeldCheckpoint(Applier.Image image, Map<CollectionId, Lsn> folded, Map<CollectionId, CommitPin> commits, LogPin log) implements AutoCloseable {
 
     /**
-     * Holds what was committed just now, before the log is trimmed.
+     * Retains the checkpoint that was just committed. Call before the log is trimmed.
      *
-     * @param owner  for whom, for people
-     * @param reason what for, for people
-     * @param lapse  told before anything goes, when it is kept no longer; it then closes this
-     * @return null, and nothing is held, if one of the collections was dropped meanwhile: then another checkpoint is due first
+     * @param owner a human-readable name of the holder
+     * @param reason a human-readable purpose
+     * @param lapse called when the pin expires, before any data is deleted. It must close the returned object.
+     * @return null if a collection was dropped in the meantime. Nothing is retained then, and the caller must take another checkpoint.
      */
     public static @Nullable HeldCheckpoint take(
             Applier.Image image, DatasetFiles files, WriteAheadLog wal, String owner, String reason, Runnable lapse) {
@@ -50,7 +49,7 @@ public record HeldCheckpoint(Applier.Image image, Map<CollectionId, Lsn> folded,
                 if (held.compareTo(needed) < 0) needed = held;
             }
             Lsn from = needed.next();
-            Lsn first = wal.firstLsn(); // later where a collection is broken beyond repair
+            Lsn first = wal.firstLsn(); // This can be higher than required if a collection is unrecoverable.
             LogPin log = wal.retention().pin(from.compareTo(first) > 0 ? from : first, owner, reason, lapse);
             return new HeldCheckpoint(image, Map.copyOf(folded), Map.copyOf(commits), log);
         } catch (RuntimeException failed) {
@@ -67,7 +66,7 @@ public record HeldCheckpoint(Applier.Image image, Map<CollectionId, Lsn> folded,
         return folded.getOrDefault(id, Lsn.NONE);
     }
 
-    /** Lets everything go; the log at its next trim. */
+    /** Releases all files. The next trim may delete the log entries. */
     @Override
     public void close() {
         log.close();

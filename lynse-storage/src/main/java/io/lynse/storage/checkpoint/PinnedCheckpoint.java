@@ -8,17 +8,11 @@ import io.lynse.storage.log.WriteAheadLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint that a plain copy of the live directory finds complete, whatever is written or merged while it is copied: a
- * catalog of its own ({@code catalog.pinned}) and what this one stands on, as {@link HeldCheckpoint}. It holds until the next one is
- * taken, until it lapses by its age or for want of space, or until the node stops. {@link CopiedDirectory} is who finds it. Guarded by
- * whoever takes checkpoints.
+ * The checkpoint that makes a plain copy of a live data directory recoverable, despite writes and merges during the copy. It consists of a separate catalog ({@code catalog.pinned}) and the files that this catalog needs, retained as a {@link HeldCheckpoint}. The pin lasts until the next one is taken, it reaches its maximum age, disk space runs low, or the node stops. {@link CopiedDirectory} recovers from it. Guarded by the checkpoint lock in {@link Checkpoints}.
  *
- * <p>A drop deletes the collection's files despite the pin, so that it frees the disk space. The collection stays in
- * the pinned catalog, because replaying the log must give the same results as on the original. A copy opens the
- * collection as unavailable and then replays the drop. If the log was copied before the drop and the files after it,
- * the collection stays unavailable in the copy until it is dropped there too. Other collections are not affected.
+ * <p>A drop deletes the collection's files despite the pin, so that it frees the disk space. The collection stays in the pinned catalog, because replaying the log must give the same results as on the source node. A copy opens the collection as unavailable and then replays the drop. If the log was copied before the drop and the files after it, the collection stays unavailable in the copy until it is dropped there too. Other collections are not affected.
  *
- * <p>Costs: the files that merges have replaced, and the log, both from the pin on.
+ * <p>The pin costs disk space for the log written since, and for the files that merges have replaced since.
  */
 public final class PinnedCheckpoint {
 
@@ -36,13 +30,13 @@ public final class PinnedCheckpoint {
     }
 
     /**
-     * Pins what was committed just now, in place of what was pinned before. Before the log is trimmed.
+     * Pins the checkpoint that was just committed, replacing any earlier pin. Call before the log is trimmed.
      *
      * @param image the catalog that was written with the commits
-     * @return false, and nothing is changed, if one of its collections was dropped meanwhile: then another checkpoint is due first
+     * @return false if a collection was dropped in the meantime. Nothing is changed then, and the caller must take another checkpoint.
      */
     boolean take(Applier.Image image) {
-        HeldCheckpoint taken = HeldCheckpoint.take(image, files, wal, "checkpoint", "files of a checkpoint may be copied", this::release);
+        HeldCheckpoint taken = HeldCheckpoint.take(image, files, wal, "checkpoint", "pinned for a file-level backup", this::release);
         if (taken == null) return false;
         try {
             file.write(image, taken::folded, taken.log().from(), id -> generation(taken, id));
@@ -56,9 +50,9 @@ public final class PinnedCheckpoint {
         return true;
     }
 
-    /** Lets everything go; the log at its next trim. */
+    /** Releases the pin. The next trim may delete the log entries. */
     void release() {
-        file.delete(); // first: without the files it would lead a copy astray
+        file.delete(); // Delete the catalog first, so that no copy contains it without its files.
         if (held != null) held.close();
         held = null;
     }

@@ -3,13 +3,12 @@ package io.lynse.storage.dataset;
 import java.util.regex.Pattern;
 
 /**
- * One file of a checkpoint. It never changes while the checkpoint is held, so its checksum says which bytes are meant.
+ * One file of a checkpoint. The file is immutable while the checkpoint is retained, so the checksum identifies its contents.
  *
- * @param path        where it lies in a data directory: {@code catalog}, {@code log/SEQUENCE.wal} or {@code collections/ID/NAME}. Nothing else
- *                    passes, so a list that came over the network names no place outside of them
- * @param bytes       length
- * @param summedBytes the first so many bytes have the checksum. Lucene's files end in eight bytes with it, which it does not count
- * @param crc32       CRC-32, as Lucene has it
+ * @param path the path relative to the data directory: {@code catalog}, {@code log/SEQUENCE.wal} or {@code collections/ID/NAME}. Any other path is rejected, so a manifest received over the network cannot name files elsewhere.
+ * @param bytes the file length
+ * @param summedBytes the length of the prefix that the checksum covers. For Lucene files, this excludes the last eight bytes, which store the checksum.
+ * @param crc32 the CRC-32 checksum, as computed by Lucene
  */
 public record CheckpointFile(String path, long bytes, long summedBytes, int crc32) {
 
@@ -18,13 +17,13 @@ public record CheckpointFile(String path, long bytes, long summedBytes, int crc3
     private static final Pattern LOG = Pattern.compile("log/\\d{10,18}\\.wal");
     private static final Pattern COLLECTION = Pattern.compile("collections/\\d{1,19}/[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}");
 
-    /** @throws IllegalArgumentException if it cannot be a file of a checkpoint */
+    /** @throws IllegalArgumentException if the path or the lengths are invalid */
     public CheckpointFile {
         if (!path.equals(CATALOG) && !LOG.matcher(path).matches() && !COLLECTION.matcher(path).matches()) {
-            throw new IllegalArgumentException("a checkpoint has no file " + path);
+            throw new IllegalArgumentException("invalid checkpoint file path: " + path);
         }
         if (bytes < 0 || summedBytes < 0 || summedBytes > bytes) {
-            throw new IllegalArgumentException(path + " has " + bytes + " bytes, " + summedBytes + " of them summed");
+            throw new IllegalArgumentException("invalid lengths for " + path + ": " + bytes + " bytes, of which " + summedBytes + " are checksummed");
         }
     }
 }

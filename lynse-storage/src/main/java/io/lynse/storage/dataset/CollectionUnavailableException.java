@@ -1,6 +1,6 @@
 package io.lynse.storage.dataset;
 
-/** A collection that this node cannot serve, because its files failed it. The others are not touched. */
+/** Thrown when this node cannot serve a collection because its files cannot be read or written. Other collections are unaffected. */
 public final class CollectionUnavailableException extends RuntimeException {
 
     public CollectionUnavailableException(String reason, Throwable cause) {

@@ -5,22 +5,24 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * The files of one Lucene commit, kept until this is closed.
+ * Protects the files of one Lucene commit from deletion until it is closed.
  *
- * @param generation of the commit, as in the name of its file
- * @param lists      its files
- * @param release    does nothing when the collection is closed
+ * @param generation the commit generation, as in the name of its {@code segments_N} file
+ * @param lists lists the files of the commit
+ * @param release releases the pin. Does nothing if the collection is closed.
  */
 public record CommitPin(long generation, Lists lists, Runnable release) implements AutoCloseable {
 
-    /** Looks at the end of each file, where its checksum is. */
+    /** Lists the files and reads the checksum from the footer of each. */
     public interface Lists {
         List<CheckpointFile> files(String folder) throws IOException;
     }
 
     /**
-     * @param folder in front of their names
-     * @throws UncheckedIOException if one is not readable, or does not end as it was written
+     * Returns the files of the commit.
+     *
+     * @param folder the prefix for the file names
+     * @throws UncheckedIOException if a file is unreadable or its footer is corrupt
      */
     public List<CheckpointFile> files(String folder) {
         try {

@@ -1,8 +1,12 @@
 package io.lynse.storage.dataset;
 
-/** How fast files and rows are read that nobody asked for. */
+/** Limits the read rate of a background scrub. */
 public interface ScrubPace {
 
-    /** Bytes are about to be read. Waits for their turn. @return false: read nothing more */
+    /**
+     * Blocks until the scrub may read the given number of bytes.
+     *
+     * @return false if the scrub should stop
+     */
     boolean take(long bytes);
 }

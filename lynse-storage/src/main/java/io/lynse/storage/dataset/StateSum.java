@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the rows of this node sum up to at one LSN, by collection. Equal on all members that have applied the same entries. */
+/** The row checksum of each collection at one LSN. It is equal on all members that have applied the same entries. */
 public record StateSum(SortedMap<CollectionId, RowSum> collections) {
 
     public StateSum {

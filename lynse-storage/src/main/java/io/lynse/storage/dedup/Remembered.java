@@ -14,20 +14,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the entry with a write id did, in few bytes: what a retry names itself (its ids) or what the catalog knows (a
- * collection's settings) is not kept again.
+ * The compact result of an entry that has a write id. It omits what a retry supplies (its row ids) and what the catalog holds (collection settings).
  *
- * @param lsn    of the entry
- * @param digest of the request, see {@link Decoded}
+ * @param lsn the LSN of the entry
+ * @param digest the digest of the request, see {@link Decoded}
  */
 public record Remembered(WriteId writeId, Lsn lsn, long digest, Outcome outcome) {
 
-    /** Longest text of a remembered refusal, in characters; a retry hears no more of a longer one. */
+    /** Maximum length of a cached error message, in characters. A retry receives a longer message truncated. */
     static final int REFUSAL_CHARACTERS_MAX = 400;
 
     sealed interface Outcome {}
 
-    /** Under the ids that the request names. */
+    /** The rows were written with the ids in the request. */
     record RowsWritten() implements Outcome {}
 
     record RowsGenerated(Ids.Range ids) implements Outcome {}
@@ -36,7 +35,11 @@ public record Remembered(WriteId writeId, Lsn lsn, long digest, Outcome outcome)
 
     record RowsCompacted(long removed) implements Outcome {}
 
-    /** @param ids null: the request names them */
+    /**
+     * An idempotency key was claimed.
+     *
+     * @param ids the generated ids, or null if the request supplies them
+     */
     record KeyClaimed(Ids.@Nullable Range ids) implements Outcome {}
 
     record DatabaseChanged() implements Outcome {}
@@ -45,7 +48,7 @@ public record Remembered(WriteId writeId, Lsn lsn, long digest, Outcome outcome)
 
     record Refused(LynseError error) implements Outcome {}
 
-    /** In the log, and not applied yet, because this node cannot serve the collection: nobody can be told what it did. */
+    /** The entry is in the log but not applied, because its collection is unavailable on this node. The result is not known yet. */
     record Unresolved() implements Outcome {}
 
     public static Remembered of(Lsn lsn, Decoded decoded, Applied.Result result) {
@@ -69,20 +72,20 @@ public record Remembered(WriteId writeId, Lsn lsn, long digest, Outcome outcome)
         return outcome instanceof Unresolved;
     }
 
-    /** The collection or database was not there. Nothing is decided by that: a group may be told of it later than of its rows. */
+    /** Returns whether the collection or database did not exist. That result is not final, because a group can receive rows before it learns of their collection. */
     public boolean cameTooEarly() {
         return outcome instanceof Refused(LynseError.NotFound _);
     }
 
-    /** As above, of what applying came to. */
+    /** Returns whether an apply result is a not-found error, which is not final. */
     public static boolean cameTooEarly(Applied.Result result) {
         return result instanceof Applied.Refused(LynseError.NotFound _);
     }
 
     /**
-     * The answer to a retry.
+     * Returns the result for a retry.
      *
-     * @throws IllegalStateException if nobody can know it yet, see {@link #isUnresolved}
+     * @throws IllegalStateException if the result is not known yet, see {@link #isUnresolved}
      */
     public Applied answer(Decoded retry, Function<CollectionId, Optional<CollectionInfo>> catalog) {
         if (retry.digest() != digest) return new Applied(lsn, new Applied.Refused(new LynseError.KeyReused()));
@@ -95,7 +98,7 @@ public record Remembered(WriteId writeId, Lsn lsn, long digest, Outcome outcome)
             case DatabaseChanged _ -> new Applied.DatabaseChanged();
             case CollectionChanged(var id) -> {
                 CollectionInfo info = catalog.apply(id).orElse(null);
-                // It was done, and undone by a later entry.
+                // The change succeeded, but a later entry dropped the collection.
                 yield info == null
                         ? new Applied.Refused(new LynseError.NotFound("collection", id.toString()))
                         : new Applied.CollectionChanged(info);
@@ -112,7 +115,7 @@ public record Remembered(WriteId writeId, Lsn lsn, long digest, Outcome outcome)
             case LynseError.NotFound(String kind, String name) -> new LynseError.NotFound(kind, shortened(name));
             case LynseError.AlreadyExists(String kind, String name) -> new LynseError.AlreadyExists(kind, shortened(name));
             case LynseError.EmptyCollection(String name) -> new LynseError.EmptyCollection(shortened(name));
-            default -> error; // of fixed length, or never the result of an entry
+            default -> error; // has a fixed length, or is never the result of an entry
         };
     }
 

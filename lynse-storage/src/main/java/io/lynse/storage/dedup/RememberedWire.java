@@ -9,7 +9,7 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.IdRange;
 import io.lynse.wire.v1.RememberedWrite;
 
-/** {@link Remembered} as it stands in the catalog file. */
+/** Converts {@link Remembered} to and from its representation in the catalog file. */
 public final class RememberedWire {
 
     private RememberedWire() {}
@@ -33,7 +33,11 @@ public final class RememberedWire {
         return out.build();
     }
 
-    /** @throws IllegalArgumentException if the message is none */
+    /**
+     * Decodes a cached result.
+     *
+     * @throws IllegalArgumentException if the message is invalid
+     */
     public static Remembered remembered(RememberedWrite in) {
         return new Remembered(WriteId.of(in.getWriteId()), new Lsn(in.getLsn()), in.getRequestDigest(), outcome(in));
     }
@@ -49,7 +53,7 @@ public final class RememberedWire {
             case COLLECTION_CHANGED -> new Remembered.CollectionChanged(new CollectionId(in.getCollectionChanged()));
             case REFUSED -> new Remembered.Refused(ErrorWire.error(in.getRefused()));
             case UNRESOLVED -> new Remembered.Unresolved();
-            case RESULT_NOT_SET -> throw new IllegalArgumentException("a remembered write without a result");
+            case RESULT_NOT_SET -> throw new IllegalArgumentException("cached write result has no outcome");
         };
     }
 }

@@ -9,31 +9,33 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the last entries with a write id did, so that a request that comes again is answered and not done again. Part of the
- * applied state: it depends on the log alone, is saved with the catalog, and is equal on every member.
+ * Caches the results of the latest entries that have a write id, so that a retry receives the original result and is not applied twice. The table is part of the applied state: it depends only on the log, is saved with the catalog, and is equal on every member.
  *
- * <p>An entry's result is remembered while the log goes on for {@link #LSNS} entries. The window counts LSNs and nothing else, so
- * that every member forgets at the same entry; what one result takes is bounded ({@link Remembered}), so all of them are.
+ * <p>A result is kept for {@link #LSNS} entries. The window is measured only in LSNs, so that every member evicts a result at the same entry. The size of one result is bounded ({@link Remembered}), which bounds the table.
  *
- * <p>An entry that repeats another changes nothing. Which ones did is noted by LSN ({@link #isRepeat}), because a replay from
- * before the catalog's LSN could not tell it any more: the window of that time is gone.
+ * <p>A duplicate entry changes nothing. Duplicates are recorded by LSN ({@link #isRepeat}), because a replay that starts before the catalog's LSN no longer has the window of that time and could not detect them.
  *
- * <p>Written by the applying thread, read by all.
+ * <p>Only the apply thread writes to the table. Any thread may read it.
  */
 public final class WriteMemory {
 
-    /** Entries after which a result is forgotten. Every member must have the same number, so it is no setting. */
+    /** The number of entries after which a result is evicted. It is not configurable, because all members must use the same value. */
     static final int LSNS = 65_536;
 
-    /** Entries that may be appended between a look at the log's end and the entry of whoever looked. */
+    /** The maximum number of entries that can be appended between a caller's read of the last LSN and its own append. */
     private static final int UNDER_WAY_MAX = 10_000;
 
-    /** Whether an entry behind {@code since} is still remembered when one is applied that is appended now, at the end of the log. */
+    /** Returns whether an entry after {@code since} will still be in the table when an entry that is appended now is applied. */
     public static boolean covers(Lsn since, Lsn last) {
         return last.value() - since.value() < LSNS - UNDER_WAY_MAX;
     }
 
-    /** @param remembered oldest first; @param repeats LSNs of entries that changed nothing */
+    /**
+     * An immutable copy of the table.
+     *
+     * @param remembered the cached results, oldest first
+     * @param repeats the LSNs of duplicate entries
+     */
     public record Image(List<Remembered> remembered, List<Lsn> repeats) {
         public static final Image EMPTY = new Image(List.of(), List.of());
     }
@@ -52,28 +54,28 @@ public final class WriteMemory {
         repeats.addAll(image.repeats());
     }
 
-    /** What an entry with this id did, for an entry at {@code at} or a request that would get that LSN; null: there was none, or it is forgotten. */
+    /** Returns the cached result for a write id as seen by an entry at LSN {@code at}, or null if there is none or it has expired. */
     public synchronized @Nullable Remembered find(WriteId id, Lsn at) {
         if (id.equals(WriteId.NONE)) return null;
         Remembered found = byId.get(id);
         return found != null && at.value() - found.lsn().value() <= lsns ? found : null;
     }
 
-    /** Counts an entry that was applied, or is in the log and will be. */
+    /** Records an entry that was applied, or that is in the log and will be applied. */
     public synchronized void remember(Remembered done) {
         forget(done.lsn());
         if (done.writeId().equals(WriteId.NONE) || done.cameTooEarly()) return;
-        byId.remove(done.writeId()); // one that is forgotten may still be here: the new one goes to the end
+        byId.remove(done.writeId()); // an expired result may still be present; the new one must go to the end
         byId.put(done.writeId(), done);
     }
 
-    /** Takes the result of an entry that could not be applied when its turn was. */
+    /** Records the result of an entry whose application was deferred. */
     public synchronized void resolve(Remembered done) {
         Remembered before = byId.get(done.writeId());
         if (before != null && before.isUnresolved() && before.lsn().equals(done.lsn())) byId.replace(done.writeId(), done);
     }
 
-    /** Counts an entry that changed nothing because an earlier one had its id. */
+    /** Records that an entry changed nothing because an earlier entry had the same write id. */
     public synchronized void repeated(Lsn lsn) {
         repeats.add(lsn);
     }
@@ -82,7 +84,7 @@ public final class WriteMemory {
         return repeats.contains(lsn);
     }
 
-    /** The entries up to here are never replayed again. */
+    /** Discards the duplicate markers up to an LSN. Those entries must never be replayed again. */
     public synchronized void forgetRepeats(Lsn upTo) {
         repeats.headSet(upTo, true).clear();
     }

@@ -12,18 +12,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Small files that are replaced as a whole: after a crash a reader finds the old content or the new, never a mixture.
- * The content is written beside, forced, renamed over the old file, and then the directory is forced, because a rename
- * that is not forced may be lost with the power.
- */
+/** Replaces small files atomically. After a crash, a reader sees either the old or the new content. The content is written to a temporary file, fsynced and renamed over the old file. The directory is then fsynced, because a power failure could otherwise undo the rename. */
 public final class AtomicFile {
 
     private static final String TEMPORARY = ".tmp";
 
     private AtomicFile() {}
 
-    /** Replaces the file durably. One writer at a time per file. @throws UncheckedIOException naming the file */
+    /**
+     * Durably replaces the file. Each file may have only one writer at a time.
+     *
+     * @throws UncheckedIOException naming the file
+     */
     public static void write(Path file, byte[] content) {
         Path beside = file.resolveSibling(file.getFileName() + TEMPORARY);
         try {
@@ -34,13 +34,17 @@ public final class AtomicFile {
                 out.force(true);
             }
             Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            forceDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a directory"));
+            forceDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot write " + file + ": " + failure.getMessage(), failure);
         }
     }
 
-    /** The file's content; empty when there is no such file. @throws UncheckedIOException naming the file */
+    /**
+     * Returns the file's content, or empty if the file does not exist.
+     *
+     * @throws UncheckedIOException naming the file
+     */
     public static Optional<byte[]> read(Path file) {
         try {
             return Optional.of(Files.readAllBytes(file));
@@ -51,24 +55,25 @@ public final class AtomicFile {
         }
     }
 
-    /**
-     * Makes a directory, and those above it that are missing, and their names durable. One that is there already may have been made
-     * by a process that died before it forced the name, so that is done in any case.
-     */
+    /** Durably creates a directory and any missing parents. The parent is fsynced even if the directory exists, because the process that created it may have crashed before its fsync. */
     public static void makeDirectory(Path given) throws IOException {
         Path directory = given.toAbsolutePath();
-        Path parent = Objects.requireNonNull(directory.getParent(), "the root is there");
+        Path parent = Objects.requireNonNull(directory.getParent(), "the directory has no parent");
         if (!Files.isDirectory(directory)) {
             if (!Files.isDirectory(parent)) makeDirectory(parent);
-            Files.createDirectories(directory); // also if another thread was faster
+            Files.createDirectories(directory); // Tolerates concurrent creation.
         }
         forceDirectory(parent);
     }
 
-    /** Removes the file durably, if it is there. @throws UncheckedIOException naming the file */
+    /**
+     * Durably deletes the file if it exists.
+     *
+     * @throws UncheckedIOException naming the file
+     */
     public static void delete(Path file) {
         try {
-            if (Files.deleteIfExists(file)) forceDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a directory"));
+            if (Files.deleteIfExists(file)) forceDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot delete " + file + ": " + failure.getMessage(), failure);
         }

@@ -2,7 +2,7 @@ package io.lynse.storage.directory;
 
 import org.jspecify.annotations.Nullable;
 
-/** A file on which all others depend cannot be what was written. The message names it. This node's copy is to be quarantined. */
+/** Thrown when a file on which all collections depend is corrupt. The message names the file. The node's data must be quarantined. */
 public final class DamagedCopyException extends RuntimeException {
 
     public DamagedCopyException(String message) {

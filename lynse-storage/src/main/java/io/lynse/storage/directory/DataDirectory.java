@@ -22,16 +22,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's data directory while this process holds it. Files of its own:
+ * A node's data directory, locked by this process. This class manages the following files:
  * <ul>
- *   <li>{@code lynse.lock}: locked while the node runs (the lock goes with the process, so a stale file means nothing);
- *   <li>{@code node.id}: the node's random id and its CRC32C in hex, one line of text. An address is no identity: a wiped directory has another id.
- *   <li>{@code node.place}: which file on which disk {@code node.id} is. In a copy it tells of another file than the one beside it.
- *   <li>{@code node.adopted}: the same, if that id was given to a copy.
+ * <li>{@code lynse.lock} is locked while the node runs. The lock ends with the process, so a leftover file is harmless.
+ * <li>{@code node.id} is one line with the node's random id and its CRC32C in hex. The id, not the address, identifies a node, so a wiped directory becomes a new node.
+ * <li>{@code node.place} is the fingerprint (inode and change time) of {@code node.id}. A mismatch shows that the directory was copied.
+ * <li>{@code node.adopted} is the same fingerprint, written when {@link #adoptCopy} assigns the id.
  * </ul>
- * A directory is taken over when it is empty or new, or when it has a {@code node.id}. Files of the operating system
- * ({@code lost+found}, names that begin with a dot) do not count. Anything else, a LynseDB directory for instance, is refused:
- * mixing two owners' files would damage both.
+ * A directory is accepted if it is new, is empty or contains {@code node.id}. System files ({@code lost+found} and dot files) are ignored. Any other directory, such as a LynseDB data directory, is rejected, because mixing the files of two programs would corrupt both.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -51,17 +49,17 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the directory when missing, locks it and reads the node's id, or gives it one.
+     * Creates the directory if necessary, locks it, and reads or generates the node id.
      *
-     * @throws DataDirectoryException if it cannot be used; the message names it and says what to do
+     * @throws DataDirectoryException if the directory cannot be used. The message names it and says what to do.
      */
     public static DataDirectory open(Path given) {
         Path path = given.toAbsolutePath().normalize();
         create(path);
-        if (readId(path).isEmpty()) refuseForeign(path); // before the lock, which is a file itself
+        if (readId(path).isEmpty()) refuseForeign(path); // Check before locking, which creates a file.
         FileChannel channel = lock(path);
         try {
-            // Read again: whoever held the lock until now may have given the directory its id.
+            // Read the id again, because the previous lock holder may have created it.
             NodeId id = readId(path).map(content -> parse(path, content)).orElseGet(() -> newId(path));
             return new DataDirectory(path, id, channel);
         } catch (RuntimeException failure) {
@@ -71,26 +69,25 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Gives a directory that was copied from another node's an id of its own. Once: it is remembered, so that a node may be started again and
-     * again with the wish for it; and a copy of this directory is told from it.
+     * Assigns a new node id to a directory that was copied from another node. The adoption is recorded, so the node can keep the option across restarts without changing its id again. A copy of the adopted directory is still detected.
      *
-     * @param originals the folder in it that belongs to the original alone; it is kept beside, under another name
-     * @return the original's id; empty: there was nothing to do
-     * @throws DataDirectoryException as {@link #open}; or if the folder cannot be put aside
+     * @param originals the subdirectory that belongs only to the source node. It is renamed, not deleted.
+     * @return the source node's id, or empty if there was nothing to adopt
+     * @throws DataDirectoryException if {@link #open} fails or the subdirectory cannot be renamed
      */
     public static Optional<NodeId> adoptCopy(Path given, String originals) {
         boolean isNew = !Files.exists(given.resolve(NODE_ID));
         try (DataDirectory copy = open(given)) {
             if (copy.placeIn(ADOPTED).filter(written -> Arrays.equals(written, copy.place())).isPresent()) return Optional.empty();
-            if (isNew) { // remembered, too: else the next start would take this node's own directory for a copy
+            if (isNew) { // Record a new directory too. Otherwise, the next start would treat it as a copy.
                 AtomicFile.write(copy.path.resolve(ADOPTED), copy.place());
                 return Optional.empty();
             }
             boolean isFresh = copy.isCopy();
-            // The id comes last of what a crash may part: until it is there, the directory is the original's, which no cluster takes at this address.
+            // Change the id after the rename. After a crash in between, the directory still has the source's id, which no cluster accepts at this address.
             copy.putAside(originals);
             newId(copy.path);
-            if (!isFresh) copy.settle(); // the new file alone does not make it a copy that was never opened
+            if (!isFresh) copy.settle(); // The new id file must not make a directory that was already in use look freshly copied.
             AtomicFile.write(copy.path.resolve(ADOPTED), copy.place());
             return Optional.of(copy.nodeId);
         }
@@ -104,7 +101,7 @@ public final class DataDirectory implements AutoCloseable {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.forceDirectory(path);
         } catch (IOException failure) {
-            throw new DataDirectoryException("cannot put " + from + " aside as " + to + " (" + failure + "); move it away by hand", failure);
+            throw new DataDirectoryException("cannot rename " + from + " to " + to + " (" + failure + "); move it out of the data directory manually", failure);
         }
     }
 
@@ -116,12 +113,12 @@ public final class DataDirectory implements AutoCloseable {
         return nodeId;
     }
 
-    /** Whether this is a copy of a directory (by {@code cp}, from a backup) and {@link #settle} was not called since it was made. */
+    /** Returns whether this directory is a copy (made with {@code cp} or restored from a backup) on which {@link #settle} has not been called. */
     public boolean isCopy() {
         return placeIn(PLACE).filter(written -> !Arrays.equals(written, place())).isPresent();
     }
 
-    /** From now on this directory is no copy. */
+    /** Records the current fingerprint, so that this directory no longer counts as a copy. */
     public void settle() {
         byte[] place = place();
         if (placeIn(PLACE).filter(written -> Arrays.equals(written, place)).isEmpty()) AtomicFile.write(path.resolve(PLACE), place);
@@ -131,7 +128,7 @@ public final class DataDirectory implements AutoCloseable {
         return AtomicFile.read(path.resolve(file));
     }
 
-    /** A copied file has another inode or, where numbers are alike by chance, another time of its last change. */
+    /** Returns the fingerprint of the id file. A copied file has a different inode or, if the inode numbers coincide, a different change time. */
     private byte[] place() {
         Path file = path.resolve(NODE_ID);
         try {
@@ -144,7 +141,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** A file or folder in it. */
+    /** Resolves a name against this directory. */
     public Path resolve(String name) {
         return path.resolve(name);
     }
@@ -161,15 +158,15 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void create(Path path) {
         try {
-            // Once it has an id its name is known to be durable, and whoever may not read the folder above need not.
+            // A directory with an id is already durable. Skipping the fsync avoids needing read access to the parent.
             if (!Files.isDirectory(path) || !Files.exists(path.resolve(NODE_ID))) AtomicFile.makeDirectory(path);
         } catch (FileAlreadyExistsException file) {
-            throw new DataDirectoryException("the data directory " + path + " is a file; name a directory", file);
+            throw new DataDirectoryException("the data directory " + path + " is a file; specify a directory", file);
         } catch (IOException failure) {
             throw new DataDirectoryException("cannot create the data directory " + path + " (" + failure + ")", failure);
         }
         if (!Files.isWritable(path)) {
-            throw new DataDirectoryException("the data directory " + path + " is not writable for this user", null);
+            throw new DataDirectoryException("the data directory " + path + " is not writable by the current user", null);
         }
     }
 
@@ -185,9 +182,9 @@ public final class DataDirectory implements AutoCloseable {
             FileLock lock = channel.tryLock();
             if (lock != null) return channel;
             refusal = new DataDirectoryException(
-                    "the data directory " + path + " is in use by another process; stop it or name another directory", null);
+                    "the data directory " + path + " is in use by another process; stop that process or specify another directory", null);
         } catch (OverlappingFileLockException here) {
-            refusal = new DataDirectoryException("the data directory " + path + " is in use by this process already", here);
+            refusal = new DataDirectoryException("the data directory " + path + " is already in use by this process", here);
         } catch (IOException failure) {
             refusal = new DataDirectoryException("cannot lock the data directory " + path + " (" + failure + ")", failure);
         }
@@ -202,8 +199,8 @@ public final class DataDirectory implements AutoCloseable {
                     .sorted()
                     .findFirst();
             if (foreign.isPresent()) {
-                throw new DataDirectoryException("the data directory " + path + " holds files that are not ours (" + foreign.get()
-                        + ") and no " + NODE_ID + "; name an empty directory", null);
+                throw new DataDirectoryException("the data directory " + path + " contains files that Lynse did not create (" + foreign.get()
+                        + ") and has no " + NODE_ID + "; specify an empty directory", null);
             }
         } catch (IOException failure) {
             throw new DataDirectoryException("cannot list the data directory " + path + " (" + failure + ")", failure);
@@ -214,19 +211,19 @@ public final class DataDirectory implements AutoCloseable {
         return AtomicFile.read(path.resolve(NODE_ID));
     }
 
-    /** A file without a checksum is from before there was one. */
+    /** Parses the id file. The checksum is optional, because older versions did not write one. */
     private static NodeId parse(Path path, byte[] content) {
         String[] words = new String(content, StandardCharsets.UTF_8).strip().split(" ", -1);
         try {
             String id = UUID.fromString(words[0]).toString();
-            // Whatever else would pass for an id (fewer digits do, by UUID.fromString) would make the node another one.
+            // UUID.fromString also accepts truncated ids, which would silently change the node's identity.
             if (!id.equals(words[0]) || words.length > 2 || words.length == 2 && !words[1].equals(checksum(id))) {
-                throw new IllegalArgumentException("not an id with its checksum");
+                throw new IllegalArgumentException("invalid node id or checksum");
             }
             return new NodeId(id);
         } catch (IllegalArgumentException damaged) {
             throw new DataDirectoryException("the file " + path.resolve(NODE_ID)
-                    + " holds no node id; restore it from the cluster's metadata (it names the ids of its members) or start with an empty directory", damaged);
+                    + " does not contain a valid node id; restore the id from the cluster metadata, which lists all member ids, or start with an empty directory", damaged);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.lynse.storage.directory;
 
-/** A data directory that cannot be used. The message names the file, what is wrong with it and what to do. */
+/** Thrown when a data directory cannot be opened. The message names the file, the problem and the remedy. */
 public final class EngineOpenException extends RuntimeException {
 
     public EngineOpenException(String message) {

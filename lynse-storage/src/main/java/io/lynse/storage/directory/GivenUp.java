@@ -6,18 +6,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy that this node does not count on any more, kept in mind over restarts in the file {@code given-up}: the state's name in the first
- * line, the reason in the others. It goes when the copy is replaced.
+ * Marks this node's data for rebuild. It is stored in the file {@code given-up}, with the state's name on the first line and the reason on the following lines. The file is deleted when the data is replaced.
  *
- * @param state  damaged or lost
- * @param reason for people
+ * @param state either {@link CopyState#DAMAGED} or {@link CopyState#LOST}
+ * @param reason a human-readable explanation
  */
 public record GivenUp(CopyState state, String reason) {
 
     public static final String FILE = "given-up";
 
     public GivenUp {
-        if (state != CopyState.DAMAGED && state != CopyState.LOST) throw new IllegalArgumentException("a copy that is " + state.text() + " is not given up");
+        if (state != CopyState.DAMAGED && state != CopyState.LOST) throw new IllegalArgumentException("cannot mark data for rebuild in state " + state.text());
     }
 
     public static @Nullable GivenUp read(DataDirectory directory) {
@@ -26,7 +25,7 @@ public record GivenUp(CopyState state, String reason) {
         String[] lines = new String(content, StandardCharsets.UTF_8).split("\n", 2);
         CopyState state = CopyState.named(lines[0]);
         String reason = lines.length < 2 ? "the file " + directory.resolve(FILE) + " is not readable" : lines[1].strip();
-        return new GivenUp(state == CopyState.DAMAGED ? state : CopyState.LOST, reason); // not readable: the worse is supposed
+        return new GivenUp(state == CopyState.DAMAGED ? state : CopyState.LOST, reason); // If the state is unreadable, assume the worse one.
     }
 
     public void write(DataDirectory directory) {

@@ -1,4 +1,4 @@
-/** The data directory: its lock, its identity, and small files written atomically. */
+/** The data directory: locking, node identity and atomic writes of small files. */
 @NullMarked
 package io.lynse.storage.directory;
 

@@ -7,18 +7,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Looks at the free space of the disk once a second, and refuses what would fill it. By itself it finds out when there is room again.
- * Safe for use by several threads.
- */
+/** Checks the free disk space once a second and rejects writes that would fill the disk. Writes resume automatically when space is freed. Thread-safe. */
 public final class DiskGuard implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DiskGuard.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
     private static final int ROOM_LOOKS = 10;
-    private static final int EXHAUSTED_PART = 4; // of the hard mark
-    private static final int COPIES = 2; // of an entry's bytes: in the log, and in the files made of it
+    private static final int EXHAUSTED_PART = 4; // The disk is exhausted below a quarter of the hard watermark.
+    private static final int COPIES = 2; // An entry is stored twice: in the log and in the segments.
 
     private final DiskSpace disk;
     private final Watermarks marks;
@@ -29,11 +26,11 @@ public final class DiskGuard implements AutoCloseable {
     private volatile DiskLevel level = DiskLevel.OK;
     private volatile long free = Long.MAX_VALUE;
     private volatile boolean closed;
-    private long looks; // of the looking thread alone
+    private long looks; // Accessed only by the polling thread.
 
     /**
-     * @param onShortage frees what can be freed: run whenever the level gets worse, on an exhausted disk too
-     * @param onRoom     goes on with what a full disk has stopped: run when the disk is no longer full, and every 10 seconds while it is not
+     * @param onShortage frees disk space. It runs whenever the level gets worse, even on an exhausted disk.
+     * @param onRoom resumes work that a full disk stopped. It runs when the disk is no longer full, and every 10 seconds while it is not full.
      */
     public DiskGuard(DiskSpace disk, Watermarks marks, Runnable onShortage, Runnable onRoom, TaskGroup tasks) {
         this.tasks = tasks;
@@ -53,7 +50,7 @@ public final class DiskGuard implements AutoCloseable {
         return level;
     }
 
-    /** As last seen, bytes. */
+    /** Returns the free space at the last check, in bytes. */
     public long freeBytes() {
         return free;
     }
@@ -62,20 +59,20 @@ public final class DiskGuard implements AutoCloseable {
         return marks;
     }
 
-    /** Whether not even what was accepted can be moved to files: who can wait with writing should. */
+    /** Returns whether there is too little space even to flush accepted writes. Any write that can be postponed should be. */
     public boolean isExhausted() {
-        return !closed && free < marks.hardFreeBytes() / EXHAUSTED_PART; // nobody looks any more: who waited for room would wait for ever
+        return !closed && free < marks.hardFreeBytes() / EXHAUSTED_PART; // Polling stops after close, so waiters would otherwise wait forever.
     }
 
-    /** Why so many bytes must not be written now; null: they may. What frees space need not ask. */
+    /** Returns the error with which to reject a write of this size, or null if it is allowed. Operations that free space skip this check. */
     public @Nullable LynseError refusal(long bytes) {
         if (level != DiskLevel.FULL && marks.fits(free, COPIES * bytes)) return null;
         return new LynseError.Unavailable(
-                "the disk of this node is full: " + free + " bytes are free, " + marks.hardFreeBytes()
-                        + " must stay so; reads, deletes, compaction and drops still work", RETRY_AFTER);
+                "the disk of this node is full: " + free + " bytes are free, and " + marks.hardFreeBytes()
+                        + " must remain free; reads, deletes, compaction and drops still work", RETRY_AFTER);
     }
 
-    /** Looks now. For one thread at a time. */
+    /** Checks the free space now. Must not be called concurrently. */
     void look() {
         try {
             long now = disk.freeBytes();
@@ -88,10 +85,10 @@ public final class DiskGuard implements AutoCloseable {
             if (next == before) return;
             var event = next == DiskLevel.FULL ? log.atError() : next == DiskLevel.LOW ? log.atWarn() : log.atInfo();
             event.addKeyValue("disk_level", next.text()).addKeyValue("free_bytes", now).addKeyValue("soft_free_bytes", marks.softFreeBytes())
-                    .addKeyValue("hard_free_bytes", marks.hardFreeBytes()).log("disk space");
+                    .addKeyValue("hard_free_bytes", marks.hardFreeBytes()).log("disk space level changed");
             if (next.compareTo(before) > 0) onShortage.run();
         } catch (RuntimeException unknown) {
-            log.atWarn().setCause(unknown).log("the disk's space could not be looked after");
+            log.atWarn().setCause(unknown).log("disk space check failed");
         }
     }
 

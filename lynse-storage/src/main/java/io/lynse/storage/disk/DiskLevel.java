@@ -1,15 +1,15 @@
 package io.lynse.storage.disk;
 
-/** How much room a disk has left. In this order: each is worse than those before. */
+/** The free space level of a disk, ordered from best to worst. */
 public enum DiskLevel {
-    /** Enough. */
+    /** There is enough free space. */
     OK,
-    /** Someone should look: below the soft mark. Nothing is refused. */
+    /** Free space is below the soft watermark. An operator should act, but no writes are rejected. */
     LOW,
-    /** Below the hard mark: nothing is written but what frees space. */
+    /** Free space is below the hard watermark. Only operations that free space are accepted. */
     FULL;
 
-    /** For metrics and readiness. */
+    /** Returns the name used in metrics and readiness checks. */
     public String text() {
         return name().toLowerCase(java.util.Locale.ROOT);
     }

@@ -5,15 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where free space is read; the port through which a test fills a disk. Failures are {@link UncheckedIOException}. */
+/** Reports the size and free space of a disk. Tests implement it to simulate a full disk. Methods throw {@link UncheckedIOException} on failure. */
 public interface DiskSpace {
 
-    /** Bytes that this process may still write. */
+    /** Returns the number of bytes that this process can still write. */
     long freeBytes();
 
     long totalBytes();
 
-    /** Of the disk that a directory is on, which is there when it is first asked. */
+    /** Returns the space of the file system that contains the directory. The directory must exist by the first query. */
     static DiskSpace of(Path directory) {
         return new DiskSpace() {
             @Override

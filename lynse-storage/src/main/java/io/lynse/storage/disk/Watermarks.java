@@ -1,31 +1,31 @@
 package io.lynse.storage.disk;
 
 /**
- * From which free space on a disk counts as low or full. Pure.
+ * The free space thresholds for a low and a full disk.
  *
- * @param softFreeBytes below it the disk is low
- * @param hardFreeBytes below it the disk is full; room for what was accepted before and is not in its files yet: log, folds, merges
+ * @param softFreeBytes the free space below which the disk is low
+ * @param hardFreeBytes the free space below which the disk is full. It is reserved for the log, flushes and merges of writes that were already accepted.
  */
 public record Watermarks(long softFreeBytes, long hardFreeBytes) {
 
     private static final long GIB = 1L << 30;
 
     public Watermarks {
-        if (hardFreeBytes < 0) throw new IllegalArgumentException("the hard mark must not be negative: " + hardFreeBytes);
+        if (hardFreeBytes < 0) throw new IllegalArgumentException("the hard watermark must not be negative: " + hardFreeBytes);
         if (softFreeBytes < hardFreeBytes) {
-            throw new IllegalArgumentException("the soft mark, " + softFreeBytes + " bytes, must not be below the hard one, " + hardFreeBytes);
+            throw new IllegalArgumentException("the soft watermark of " + softFreeBytes + " bytes must not be below the hard watermark of " + hardFreeBytes);
         }
     }
 
-    /** 10 and 5 per cent of the disk, but no more than 10 and 2 GiB. */
+    /** Returns the defaults: 10% and 5% of the disk, capped at 10 GiB and 2 GiB. */
     public static Watermarks of(long totalBytes) {
         return new Watermarks(Math.min(totalBytes / 10, 10 * GIB), Math.min(totalBytes / 20, 2 * GIB));
     }
 
     /**
-     * The level after {@code before}. A level is left upwards only a tenth above its mark, so that it does not flicker.
+     * Returns the level that follows {@code before}. To prevent flapping, the level improves only when free space is 10% above the watermark.
      *
-     * @param freeBytes of the disk now
+     * @param freeBytes the current free space
      */
     public DiskLevel next(DiskLevel before, long freeBytes) {
         DiskLevel now = level(freeBytes, softFreeBytes, hardFreeBytes);
@@ -34,7 +34,7 @@ public record Watermarks(long softFreeBytes, long hardFreeBytes) {
         return eased.compareTo(before) < 0 ? eased : before;
     }
 
-    /** Whether so many bytes more leave the hard mark untouched. */
+    /** Returns whether writing this many more bytes keeps the free space at or above the hard watermark. */
     public boolean fits(long freeBytes, long moreBytes) {
         return freeBytes - moreBytes >= hardFreeBytes;
     }

@@ -1,4 +1,4 @@
-/** Free space of the disk: watched, and writes refused before it runs out. */
+/** Monitors free disk space and rejects writes before it runs out. */
 @NullMarked
 package io.lynse.storage.disk;
 

@@ -6,28 +6,28 @@ import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/** What applying one log entry did. Equal on every member that applies the same log. */
+/** The result of applying one log entry. It is the same on every member that applies the same log. */
 public record Applied(Lsn lsn, Result result) {
 
     public sealed interface Result {}
 
-    /** @param ids of the rows, in row order; the given ones, or those that were generated */
+    /** @param ids the supplied or generated ids, in row order */
     public record RowsWritten(Ids ids) implements Result {}
 
     public record RowsMarked() implements Result {}
 
-    /** @param removed rows that are gone for good */
+    /** @param removed the number of rows that were permanently removed */
     public record RowsCompacted(long removed) implements Result {}
 
-    /** @param ids that the key stands for, as its first claim gave them; null: none */
+    /** @param ids the ids that the key's first claim assigned to it, or null if none */
     public record KeyClaimed(Ids.@Nullable Range ids) implements Result {}
 
-    /** A database, or the set of collections in it, is now as the entry wanted it; also when it was so before. */
+    /** A database or its set of collections is now in the requested state, whether or not the entry changed it. */
     public record DatabaseChanged() implements Result {}
 
-    /** The collection as it is now, after it was created or changed. */
+    /** The state of a collection after it was created or updated. */
     public record CollectionChanged(CollectionInfo info) implements Result {}
 
-    /** Decided against the applied state: nothing was changed. */
+    /** The entry was rejected based on the applied state. Nothing was changed. */
     public record Refused(LynseError error) implements Result {}
 }

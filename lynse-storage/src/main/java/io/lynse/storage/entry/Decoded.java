@@ -1,9 +1,9 @@
 package io.lynse.storage.entry;
 
 /**
- * An entry with what identifies the request that it came from.
+ * A decoded entry with the identity of the request that produced it.
  *
- * @param digest of a request with a client's idempotency key; 0: it had none
+ * @param digest the digest of a request that has a client idempotency key, or 0 if it has none
  */
 public record Decoded(Operation entry, WriteId writeId, long digest) {
 

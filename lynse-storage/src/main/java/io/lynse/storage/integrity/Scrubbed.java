@@ -1,10 +1,10 @@
 package io.lynse.storage.integrity;
 
 /**
- * What was read again since the start, to find what the disk altered.
+ * Statistics of the background scrub since startup.
  *
- * @param bytes  of files, and of rows once more
- * @param passes over all collections that were finished
+ * @param bytes the bytes verified; files and rows are counted separately
+ * @param passes the completed passes over all collections
  */
 public record Scrubbed(long bytes, long passes) {
 

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  */
 public final class Scrubber implements ScrubPace, AutoCloseable {
 
-    private static final long PASS_LEAST_NANOS = Duration.ofSeconds(10).toNanos(); // from the beginning of a pass to that of the next
+    private static final long PASS_LEAST_NANOS = Duration.ofSeconds(10).toNanos(); // between the starts of consecutive passes
 
     private static final long GOOD_LEAST_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -33,7 +33,7 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong passes = new AtomicLong();
     private final List<CompletableFuture<Void>> asked = new ArrayList<>();
-    private boolean hurry; // somebody has asked since the last pass began
+    private boolean hurry; // a pass was requested after the current one began
     private long goodUntil = System.nanoTime();
     private boolean stopped;
     private boolean scrubbing;
@@ -58,10 +58,9 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
     }
 
     /**
-     * Completes at the end of a pass that begins from now on and finds nothing wrong.
+     * Requests a pass. The future completes when a pass that starts after this call finds no corruption.
      *
-     * <p>Who asks, asks again and again: members that differ do so at every checksum entry, and each must have read its copy. Reading may take
-     * hours, and one member longer than another. So a pass that was asked for is good for twice the time that it took.
+     * <p>Requests repeat: members whose checksums differ request a pass at every checksum entry, and each must have verified its data. A pass can take hours, and longer on one member than on another. A requested pass therefore stays valid for twice its duration.
      */
     public CompletableFuture<Void> readAgain() {
         lock.lock();
@@ -153,7 +152,11 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
         return goesOn;
     }
 
-    /** @return false: it is to end. No interrupt tells it: that would close the file that is being opened */
+    /**
+     * Sleeps until the given time. Shutdown does not use an interrupt, which would close the file that is being opened.
+     *
+     * @return false if the scrubber is stopping
+     */
     private boolean sleepUntil(long nanos) {
         lock.lock();
         try {
@@ -168,7 +171,7 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
         }
     }
 
-    /** Ends it soon, before the collections are closed. */
+    /** Stops the scrub thread and waits for it. Must be called before the collections are closed. */
     @Override
     public void close() {
         lock.lock();

@@ -31,18 +31,18 @@ public final class Summing implements AutoCloseable {
         this.tasks = tasks;
     }
 
-    /** Until somebody listens nothing is summed up. */
+    /** Sets the listener. No checksums are computed without one. */
     public void tell(SumListener member) {
         listener = member;
     }
 
-    /** On the applying thread, between two entries. A collection that answers nothing has no sum, and so the state has none. */
+    /** Captures read views for a checksum. Called on the apply thread between two entries. If any collection is unavailable, this LSN gets no checksum. */
     public void take(Lsn lsn) {
         if (listener == null) return;
         Dataset.ChecksumView view = dataset.checksumView();
         if (view == null) return;
         Taken overtaken = next.getAndSet(new Taken(lsn, view));
-        if (overtaken != null) overtaken.close(); // the thread is to come for it, and finds the later one
+        if (overtaken != null) overtaken.close(); // a task is already queued and will find the newer capture
         else if (!tasks.execute(this::sumUp)) discardWaiting();
     }
 
@@ -60,7 +60,7 @@ public final class Summing implements AutoCloseable {
         if (waiting != null) waiting.close();
     }
 
-    /** Takes nothing more. A sum under way keeps what it uses until it ends, and is told to nobody. */
+    /** Stops accepting work. A running computation keeps its views until it ends, and its result is discarded. */
     @Override
     public void close() {
         listener = null;

@@ -6,10 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * The end of the log belongs to one at a time: to who is inside an entry, or to who cuts. Nobody's frames come between those of an entry, and
- * nothing is appended to what is being cut.
- */
+/** Grants exclusive access to the tail of the log, either to append one entry or to truncate. The frames of different entries are therefore never interleaved, and nothing is appended during a truncation. */
 final class Appending {
 
     private static final int VERSION_MAX = 0xFFFF;
@@ -17,8 +14,8 @@ final class Appending {
     private final LogSettings settings;
     private final LogImage image;
     private final ReentrantLock lock;
-    private final Condition turn; // the turn became free, or the log ended
-    private final Condition space; // pending bytes were written, or the log ended
+    private final Condition turn; // Signalled when the append lock is released or the log stops.
+    private final Condition space; // Signalled when pending bytes are written or the log stops.
     private final LogThread thread;
     private final LogEnds ends;
     private boolean turnTaken;
@@ -35,15 +32,15 @@ final class Appending {
 
     /** See {@link WriteAheadLog#begin}. */
     EntryAppender begin(Epoch epoch, int type, int version, long payloadBytes) {
-        if (type < 1) throw new IllegalArgumentException("the type of an entry is at least 1: " + type);
-        if (version < 0 || version > VERSION_MAX) throw new IllegalArgumentException("a version has 16 bits: " + version);
-        if (payloadBytes < 0) throw new IllegalArgumentException("negative size: " + payloadBytes);
+        if (type < 1) throw new IllegalArgumentException("entry type must be at least 1: " + type);
+        if (version < 0 || version > VERSION_MAX) throw new IllegalArgumentException("entry version must fit in 16 unsigned bits: " + version);
+        if (payloadBytes < 0) throw new IllegalArgumentException("payload size must not be negative: " + payloadBytes);
         lock.lock();
         try {
             takeTurn();
             if (epoch.value() < image.epochs.last()) {
                 releaseTurn();
-                throw new IllegalArgumentException("epoch " + epoch + " is behind the log's, " + image.epochs.last());
+                throw new IllegalArgumentException("epoch " + epoch + " is older than the log's last epoch " + image.epochs.last());
             }
             return new EntryAppender(this, new EntryHead(image.lastLsn() + 1, epoch.value(), type, version, payloadBytes), settings.frameBytesMax());
         } finally {
@@ -51,7 +48,7 @@ final class Appending {
         }
     }
 
-    /** Puts a frame of the entry whose appender has the turn; with the last one, the turn ends. */
+    /** Appends one frame of the entry that holds the append lock. The last frame releases the lock. */
     void put(EntryHead entry, int index, boolean last, ByteBuffer payload) {
         lock.lock();
         try {
@@ -69,7 +66,7 @@ final class Appending {
         }
     }
 
-    /** Removes the frames of an entry that will not be completed, and ends its turn. */
+    /** Removes the frames of an incomplete entry and releases the append lock. */
     void giveUp(EntryHead entry, int frames) {
         lock.lock();
         try {
@@ -80,7 +77,7 @@ final class Appending {
         }
     }
 
-    /** Runs a task, with the lock, while nobody is inside an entry; what it has the log's thread do included. */
+    /** Runs a task while holding both the log's lock and the append lock. No entry is in progress during the task, including any work that it hands to the log thread. */
     void between(Runnable task) {
         lock.lock();
         try {

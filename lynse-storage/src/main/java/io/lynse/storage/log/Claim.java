@@ -4,23 +4,23 @@ import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import java.time.Duration;
 
-/** Somebody's need of the entries from one on. */
+/** A reason to retain the log from a given entry on. */
 public sealed interface Claim {
 
-    /** The first entry that is needed. */
+    /** Returns the first entry that must be retained. */
     Lsn from();
 
-    /** What the files of the last checkpoint lack: a restart needs it. */
+    /** The entries after the last checkpoint, which recovery needs. */
     record Checkpoint(Lsn from) implements Claim {}
 
-    /** What a follower has not confirmed. */
+    /** The entries that a follower has not acknowledged. */
     record Follower(NodeId member, Lsn from) implements Claim {}
 
     /**
-     * What a {@link LogPin} was made for.
+     * The entries that a {@link LogPin} retains.
      *
-     * @param owner  who, for people
-     * @param reason what for, for people
+     * @param owner a human-readable name of the pin's holder
+     * @param reason a human-readable purpose
      */
     record Pin(String owner, String reason, Lsn from, Duration age) implements Claim {}
 }

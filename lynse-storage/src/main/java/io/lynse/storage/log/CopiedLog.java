@@ -6,18 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log in a copy that was taken segment by segment, block by block, while it was written and trimmed. Every block was read after the
- * copying began, so every frame that was on file then is there; of later ones any may be missing, and of segments that were trimmed
- * meanwhile anything may be left.
- */
+/** Repairs a log that was copied block by block while it was being written and trimmed. Every block was read after the copy started, so the copy contains every frame that had been written by then. Any later frame may be missing, and segments that were trimmed during the copy may contain anything. */
 final class CopiedLog {
 
     private CopiedLog() {}
 
     /** See {@link WriteAheadLog#mendCopy}. */
     static Lsn mend(LogDisk disk, SegmentFiles files, Lsn from, Lsn upTo) throws IOException {
-        CutIntent.forget(disk); // whatever was being cut stands behind what is committed, or is gone
+        CutIntent.forget(disk); // An interrupted truncation affected only uncommitted entries or entries that are already gone.
         for (long sequence : left(disk, files.recover(), from)) {
             disk.delete(SegmentFiles.name(sequence));
         }
@@ -28,7 +24,7 @@ final class CopiedLog {
             if (file != null) file.close();
         }
         if (found.lastLsn() < upTo.value()) {
-            throw new LogDamagedException(disk.path(SegmentFiles.name(1)), 0, upTo, "an entry of the checkpoint is missing");
+            throw new LogDamagedException(disk.path(SegmentFiles.name(1)), 0, upTo, "an entry that the checkpoint needs is missing");
         }
         return new Lsn(found.lastLsn());
     }
@@ -39,7 +35,7 @@ final class CopiedLog {
             try (LogDisk.File file = disk.open(SegmentFiles.name(sequence))) {
                 SegmentHeader header = SegmentHeader.read(file);
                 if (header == null || header.sequence() != sequence || file.size() > header.capacity()) {
-                    throw new LogDamagedException(disk.path(SegmentFiles.name(sequence)), 0, Lsn.NONE, "it is not the beginning of this segment");
+                    throw new LogDamagedException(disk.path(SegmentFiles.name(sequence)), 0, Lsn.NONE, "the file does not start with a valid header for this segment");
                 }
                 SegmentFiles.zero(file, (int) file.size(), header.capacity());
                 file.force();
@@ -47,14 +43,14 @@ final class CopiedLog {
         }
     }
 
-    /** The segments, last first, that are not in the run of whole ones from where {@code from} begins, or will begin. */
+    /** Returns the segments to delete, newest first. The log keeps only the contiguous run of valid segments that starts where {@code from} is or will be stored. */
     private static List<Long> left(LogDisk disk, List<Long> sequences, Lsn from) throws IOException {
         var run = new ArrayList<Long>();
         for (long sequence : sequences) {
             SegmentHeader header = header(disk, sequence);
             if (header == null) continue;
             if (header.beginsAtOrBefore(from.value())) run.clear();
-            else if (run.isEmpty() || run.getLast() + 1 != sequence) continue; // it came while the log was copied, as one before it did
+            else if (run.isEmpty() || run.getLast() + 1 != sequence) continue; // Follows a gap: this segment and a missing predecessor were created during the copy.
             run.add(sequence);
         }
         var left = new ArrayList<>(sequences);

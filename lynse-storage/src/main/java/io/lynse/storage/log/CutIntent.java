@@ -8,10 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The decision to remove the end of the log, or all of it, written down before it is carried out. The entries that go may be
- * marked as durable by what stands behind them; without this file a crash halfway would look like damage. Removed when all is done.
- * <p>File {@code cut}, 40 bytes, little-endian: sequence number of the first segment that stays (8) and of the last (8), offset in that
- * one from which everything goes (8), LSN of the entry that comes next (8), 0 (4), CRC32C of bytes 0 to 35 (4).
+ * A durable record of the intent to truncate the log's tail or discard the whole log. Later frames may mark the removed entries as durable, so a crash during truncation would look like corruption without this file. It is deleted when the truncation completes.
+ *
+ * <p>The file {@code cut} has 40 bytes, little-endian: the sequence numbers of the first (8) and last (8) retained segments, the truncation offset in the last one (8), the next LSN (8), zero (4), and the CRC32C of bytes 0 to 35 (4).
  */
 record CutIntent(long first, long last, int offset, long lsn) {
 
@@ -35,16 +34,16 @@ record CutIntent(long first, long last, int offset, long lsn) {
         disk.forceDirectory();
     }
 
-    /** Removes a decision without carrying it out. */
+    /** Deletes a recorded intent without executing it. */
     static void forget(LogDisk disk) throws IOException {
         if (disk.list().contains(NAME)) done(disk);
     }
 
     /**
-     * Carries out what a crash interrupted.
+     * Completes a truncation that a crash interrupted.
      *
-     * @param sequences of the segments on disk, ascending
-     * @return those that are left
+     * @param sequences the sequence numbers of the segments on disk, ascending
+     * @return the sequence numbers of the remaining segments
      */
     static List<Long> finish(LogDisk disk, List<Long> sequences) throws IOException {
         if (!disk.list().contains(NAME)) return sequences;
@@ -69,7 +68,7 @@ record CutIntent(long first, long last, int offset, long lsn) {
             file.read(in, 0);
         }
         if (in.hasRemaining() || in.getInt(BYTES - 4) != Frame.crc(in, 0, BYTES - 4)) {
-            throw new LogDamagedException(disk.path(NAME), 0, Lsn.NONE, "unreadable decision to cut");
+            throw new LogDamagedException(disk.path(NAME), 0, Lsn.NONE, "the truncation intent file is corrupt");
         }
         return new CutIntent(in.getLong(0), in.getLong(8), (int) in.getLong(16), in.getLong(24));
     }

@@ -11,10 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The real disk. */
+/** A {@link LogDisk} backed by a real directory. */
 record DirectoryDisk(Path directory) implements LogDisk {
 
-    /** Makes the directory when missing, durably. */
+    /** Durably creates the directory if it does not exist. */
     static DirectoryDisk at(Path given) throws IOException {
         AtomicFile.makeDirectory(given);
         return new DirectoryDisk(given.toAbsolutePath());
@@ -85,7 +85,7 @@ record DirectoryDisk(Path directory) implements LogDisk {
 
         @Override
         public void force() throws IOException {
-            channel.force(false); // fdatasync: writes the length when it changed, and spares the time stamps otherwise
+            channel.force(false); // Uses fdatasync, which syncs a changed length but not the timestamps.
         }
 
         @Override

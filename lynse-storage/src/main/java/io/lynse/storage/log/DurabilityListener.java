@@ -2,12 +2,12 @@ package io.lynse.storage.log;
 
 import io.lynse.model.Lsn;
 
-/** Told by the log's own thread what becomes of what was appended. It must be quick, and never wait for the log. */
+/** Receives durability events on the log thread. Callbacks must be fast and must never wait for the log. */
 public interface DurabilityListener {
 
-    /** Everything up to here survives a power cut. LSNs ascend, except after a truncation. */
+    /** Called when all entries up to this LSN are durable. The LSNs increase, except after a truncation. */
     void durable(Lsn upTo);
 
-    /** The log stopped for good: nobody knows what it has beyond the last durable entry. */
+    /** Called when the log has failed permanently. The state of entries after the last durable one is unknown. */
     void failed(LogFailedException cause);
 }

@@ -4,10 +4,7 @@ import io.lynse.model.Lsn;
 import io.lynse.storage.log.Frame.EntryHead;
 import java.nio.ByteBuffer;
 
-/**
- * One entry on its way into the log, part by part. It must be closed; closed before all bytes came, the entry never was. For
- * use by one thread at a time.
- */
+/** Appends one entry in parts. It must be closed. Closing it before the last byte discards the entry. Not thread-safe. */
 public final class EntryAppender implements AutoCloseable {
 
     private final Appending log;
@@ -23,28 +20,27 @@ public final class EntryAppender implements AutoCloseable {
         this.frameBytesMax = frameBytesMax;
     }
 
-    /** The LSN that the entry has once it is complete. */
+    /** Returns the LSN that the entry will have when it is complete. */
     public Lsn lsn() {
         return new Lsn(entry.lsn());
     }
 
-    /** Payload bytes taken so far. */
+    /** Returns the number of payload bytes added so far. */
     public long bytes() {
         return bytes;
     }
 
     /**
-     * Takes the next part, whose position stays. Waits while too many bytes wait for the disk. The entry is complete, and others
-     * may append, with its last byte.
+     * Appends the next part without changing the buffer's position. Blocks while too many bytes are waiting to be written. The last byte completes the entry and lets other threads append.
      *
      * @return the entry's LSN
-     * @throws IllegalArgumentException if more bytes come than were announced
+     * @throws IllegalArgumentException if the payload exceeds its declared size
      * @throws LogFailedException if the log has failed
      */
     public Lsn add(ByteBuffer part) {
-        if (ended) throw new IllegalStateException("the entry has ended");
+        if (ended) throw new IllegalStateException("the entry is already complete or aborted");
         if (bytes + part.remaining() > entry.payloadBytes()) {
-            throw new IllegalArgumentException(entry.payloadBytes() + " bytes were announced, more came");
+            throw new IllegalArgumentException("payload exceeds its declared size of " + entry.payloadBytes() + " bytes");
         }
         ByteBuffer left = part.duplicate();
         do {
@@ -58,7 +54,7 @@ public final class EntryAppender implements AutoCloseable {
         return lsn();
     }
 
-    /** Gives the entry up unless it is complete. */
+    /** Aborts the entry unless it is complete. */
     @Override
     public void close() {
         if (ended) return;

@@ -4,8 +4,8 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 
 /**
- * Where an epoch ends in this log. Two logs are compared by these pairs before one of them is truncated (DESIGN 4.1).
+ * The end of an epoch in this log. Members compare these pairs to find where their logs diverge before one log is truncated.
  *
- * @param last LSN of the epoch's last entry
+ * @param last the LSN of the epoch's last entry
  */
 public record EpochEnd(Epoch epoch, Lsn last) {}

@@ -5,21 +5,21 @@ import io.lynse.model.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where each epoch ends. Guarded by the log's lock. */
+/** Tracks the last LSN of each epoch. Guarded by the log's lock. */
 final class EpochTable {
 
     private final List<EpochEnd> ends = new ArrayList<>();
 
-    /** Counts an entry behind all others. */
+    /** Records a newly appended entry. */
     void add(long epoch, long lsn) {
         var end = new EpochEnd(new Epoch(epoch), new Lsn(lsn));
         if (!ends.isEmpty() && ends.getLast().epoch().value() == epoch) ends.removeLast();
         ends.add(end);
     }
 
-    /** Forgets the entries from {@code lsn} on. */
+    /** Removes the entries from {@code lsn} on. */
     void cut(long lsn) {
-        long before = 0; // last LSN of the epoch before the one looked at
+        long before = 0; // The last LSN of the previous epoch.
         for (int i = 0; i < ends.size(); i++) {
             long last = ends.get(i).last().value();
             if (last >= lsn) {
@@ -32,18 +32,18 @@ final class EpochTable {
         }
     }
 
-    /** Forgets the epochs that ended before the entry in front of {@code first}. */
+    /** Removes the epochs that ended before the entry preceding {@code first}. */
     void trim(long first) {
         ends.removeIf(end -> end.last().value() < first - 1);
     }
 
-    /** Begins anew behind an entry; {@code last} 0: behind none. */
+    /** Resets the table to end at the given entry. If {@code last} is 0, the table is empty. */
     void restart(long epoch, long last) {
         ends.clear();
         if (last > 0) add(epoch, last);
     }
 
-    /** Epoch of the last entry; 0 before the first. */
+    /** Returns the epoch of the last entry, or 0 if there is none. */
     long last() {
         return ends.isEmpty() ? 0 : ends.getLast().epoch().value();
     }

@@ -7,10 +7,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Work on files that must not meet a write, in line for the log's thread. Trims rely on no frame that waits to be written, and may be
- * what gives it room: they have a line of their own. Guarded by the log's lock, unless said otherwise.
- */
+/** Queues file operations for the log thread, so that they never run concurrently with a write. Trims have a separate queue, because they do not depend on pending frames and may free the disk space that those frames need. Guarded by the log's lock unless noted otherwise. */
 final class FileTasks {
 
     interface Work {
@@ -60,12 +57,12 @@ final class FileTasks {
         return !trims.isEmpty();
     }
 
-    /** The next that is no trim. */
+    /** Removes and returns the next task that is not a trim, or null if there is none. */
     @Nullable Task poll() {
         return tasks.poll();
     }
 
-    /** Waits until a task is done, or the log has failed. */
+    /** Waits until a task completes or the log fails. */
     void await() {
         changed.awaitUninterruptibly();
     }
@@ -74,7 +71,7 @@ final class FileTasks {
         changed.signalAll();
     }
 
-    /** Carries out all trims that wait. On the log's thread, without the lock. */
+    /** Runs all queued trims. Call on the log thread, without the lock. */
     void carryOutTrims() throws IOException {
         for (Task trim = pollTrim(); trim != null; trim = pollTrim()) carryOut(trim);
     }
@@ -88,7 +85,7 @@ final class FileTasks {
         }
     }
 
-    /** On the log's thread, without the lock. */
+    /** Runs a task. Call on the log thread, without the lock. */
     void carryOut(Task task) throws IOException {
         task.work.run();
         lock.lock();

@@ -5,31 +5,28 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of one frame. An entry is one or more frames; each carries up to 1 MiB of its payload and stands on its own: it can
- * be checked without any other. All numbers little-endian; frames begin at multiples of 8 bytes in their segment.
+ * The header of one log frame. An entry consists of one or more frames. Each frame carries up to 1 MiB of the payload and can be verified on its own. Numbers are little-endian, and frames are 8-byte aligned in their segment.
  * <pre>
  *  byte size
- *     0    8  segment id: random per use of a segment file. Serves as the magic
- *     8    8  LSN of the entry; in a mark: LSN of the last entry before it
+ *     0    8  segment id: random for each use of a segment file; serves as the magic number
+ *     8    8  LSN of the entry; in a marker, the LSN of the preceding entry
  *    16    8  primary epoch
- *    24    8  durable LSN known when the frame was made
- *    32    8  payload bytes of the whole entry
- *    40    4  index of the frame in its entry, from 0
- *    44    4  type of the entry; 0: a mark, which is no entry and has no payload
- *    48    2  version of the payload's format, unsigned
- *    50    1  flags: bit 0 = last frame of its entry; the others are 0
+ *    24    8  durable LSN when the frame was created
+ *    32    8  payload size of the whole entry
+ *    40    4  index of the frame within its entry, from 0
+ *    44    4  entry type; 0 is a durability marker, which is not an entry and has no payload
+ *    48    2  payload format version, unsigned
+ *    50    1  flags: bit 0 = last frame of its entry; other bits are 0
  *    51    1  0
- *    52    4  payload bytes of this frame
+ *    52    4  payload size of this frame
  *    56    4  CRC32C of the payload
  *    60    4  CRC32C of bytes 0 to 59
- *    64    n  payload, then 0 to 7 bytes of anything up to the next multiple of 8
+ *    64    n  payload, then 0 to 7 arbitrary padding bytes up to a multiple of 8
  * </pre>
- * The head has a CRC of its own so that a damaged payload can be skipped and a damaged length is never believed. The segment id
- * keeps bytes of an earlier use of the same file from being taken for frames, and a payload that looks like a frame cannot
- * be one, because nobody outside knows the id.
+ * The header has its own CRC, so that recovery can skip a corrupt payload and never trusts a corrupt length. The segment id prevents stale bytes in a recycled file from being read as frames. Clients do not know the id, so a payload cannot imitate a frame.
  *
- * @param durable      durable LSN known when the frame was made
- * @param payloadBytes 0 to 1 MiB
+ * @param durable the durable LSN when the frame was created
+ * @param payloadBytes the payload size of this frame, from 0 to 1 MiB
  */
 record Frame(EntryHead entry, int index, boolean last, long durable, int payloadBytes, int payloadCrc) {
 
@@ -37,14 +34,14 @@ record Frame(EntryHead entry, int index, boolean last, long durable, int payload
     static final int PAYLOAD_BYTES_MAX = 1 << 20;
     static final int MARK = 0;
 
-    /** What all frames of an entry share. */
+    /** The header fields that all frames of an entry share. */
     record EntryHead(long lsn, long epoch, int type, int version, long payloadBytes) {}
 
     boolean isMark() {
         return entry.type() == MARK;
     }
 
-    /** Bytes from the start of a frame to the start of the next. */
+    /** Returns the size of a frame, including its header and padding. */
     static int spaceFor(int payloadBytes) {
         return (HEAD_BYTES + payloadBytes + 7) & -8;
     }
@@ -53,7 +50,7 @@ record Frame(EntryHead entry, int index, boolean last, long durable, int payload
         return spaceFor(payloadBytes);
     }
 
-    /** Writes the head at {@code at}; the payload is put behind it by the caller. */
+    /** Writes the header at the given offset. The caller writes the payload after it. */
     void write(ByteBuffer out, int at, long segmentId) {
         out.putLong(at, segmentId)
                 .putLong(at + 8, entry.lsn())
@@ -69,7 +66,7 @@ record Frame(EntryHead entry, int index, boolean last, long durable, int payload
                 .putInt(at + 60, crc(out, at, 60));
     }
 
-    /** The head at {@code at}, where at least {@link #HEAD_BYTES} bytes must follow; null when none with a true CRC stands there. */
+    /** Reads the header at the given offset, which must be followed by at least {@link #HEAD_BYTES} bytes. Returns null if there is no valid header. */
     static @Nullable Frame read(ByteBuffer in, int at, long segmentId) {
         if (in.getLong(at) != segmentId || in.getInt(at + 60) != crc(in, at, 60)) return null;
         int payloadBytes = in.getInt(at + 52);

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes frames to the segment files, makes the files as they are needed, and forces them. Of the log's thread alone, unless said otherwise. */
+/** Writes frames to the segment files, creates the files on demand, and fsyncs them. Used only by the log thread unless noted otherwise. */
 final class GroupWriter {
 
     private static final Duration ROOM_INTERVAL = Duration.ofMillis(500);
@@ -28,9 +28,9 @@ final class GroupWriter {
     private final Condition work;
     private final Set<Segment> dirty = new LinkedHashSet<>();
     private volatile boolean stalled;
-    private boolean patient = true; // guarded by the lock
+    private boolean patient = true; // Guarded by the lock.
 
-    /** @param work signalled when there is a trim, or a reason not to wait for room any longer */
+    /** @param work signalled when a trim is queued or the writer should stop waiting for disk space */
     GroupWriter(SegmentFiles files, FileTasks tasks, ReentrantLock lock, Condition work) {
         this.files = files;
         this.tasks = tasks;
@@ -50,10 +50,10 @@ final class GroupWriter {
         }
     }
 
-    /** Brings to disk what was written. It is never called again after a failure: the system may have dropped the bytes and forgotten that it did. */
+    /** Fsyncs all written segments. It must not be retried after a failure, because the kernel may have dropped the data and cleared the error. */
     void force() throws IOException {
         for (Segment segment : dirty) {
-            if (segment.file != null) segment.file.force(); // null: truncated or trimmed since
+            if (segment.file != null) segment.file.force(); // The file is null if the segment was truncated or trimmed in the meantime.
         }
         dirty.clear();
     }
@@ -64,44 +64,40 @@ final class GroupWriter {
             try {
                 if (segment.file != null) segment.file.close();
             } catch (IOException late) {
-                LOG.atWarn().setCause(late).addKeyValue("file", segment.header.fileName()).log("cannot close a segment of the log");
+                LOG.atWarn().setCause(late).addKeyValue("file", segment.header.fileName()).log("failed to close log segment");
             }
         }
     }
 
-    /** Whether the disk has no room for what was appended. For everybody. */
+    /** Returns whether writes are stalled because the disk is full. Thread-safe. */
     boolean isStalled() {
         return stalled;
     }
 
-    /** From now on a full disk ends the log, as any other failure does. For everybody, with the lock. */
+    /** Makes a full disk fail the log like any other I/O error from now on. Any thread may call this while holding the lock. */
     void waitForRoomNoLonger() {
         patient = false;
         work.signal();
     }
 
-    /**
-     * A full disk is waited for, and what failed is done again: the frames are still here, and a failed write promised nothing to
-     * anybody. (A failed force of a segment did, which is why that is final. One of a file that is only being made is not: it is
-     * made anew.)
-     */
+    /** Runs a write and retries it while the disk is full. This is safe because the frames are still in memory and a failed write has acknowledged nothing. A failed fsync of a segment, in contrast, is fatal. A failed fsync of a new file can be retried, because the file is created again. */
     private void whenThereIsRoom(Writing writing) throws IOException {
         while (true) {
             try {
                 writing.run();
-                if (stalled) LOG.atInfo().log("the disk has room for the log again");
+                if (stalled) LOG.atInfo().log("disk space is available again; log writes resumed");
                 stalled = false;
                 return;
             } catch (IOException failed) {
                 if (!DiskFull.is(failed)) throw failed;
-                if (!stalled) LOG.atError().setCause(failed).log("the disk is full: the log waits for room");
+                if (!stalled) LOG.atError().setCause(failed).log("disk is full; log writes are stalled until space is freed");
                 stalled = true;
                 if (!pause()) throw failed;
             }
         }
     }
 
-    /** Waits a while, or until a trim, which is carried out: it may give the room. @return false when nobody can wait any longer */
+    /** Waits for the retry interval or for a trim, and runs any queued trims because they may free space. Returns false if the write must not be retried. */
     private boolean pause() throws IOException {
         lock.lock();
         try {
@@ -109,7 +105,7 @@ final class GroupWriter {
             while (patient && left > 0 && !tasks.hasTrims()) left = work.awaitNanos(left);
             if (!patient) return false;
         } catch (InterruptedException stray) {
-            return true; // nobody has a reason to interrupt this thread
+            return true; // This thread is never interrupted deliberately.
         } finally {
             lock.unlock();
         }

@@ -4,16 +4,16 @@ import io.lynse.model.Lsn;
 import java.util.List;
 
 /**
- * Which part of the log is kept, and for whom.
+ * The retained part of the log, and the claims on it.
  *
- * @param bytes  of all segments there are
- * @param from   the first entry that is kept; whole segments go, so some before it may still be there
- * @param holds  the claims that count, the one that needs the oldest entry first; never empty
- * @param lapsed the claims that count no more
+ * @param bytes the total size of all segments
+ * @param from the first retained entry. Only whole segments are deleted, so some earlier entries may remain.
+ * @param holds the active claims, ordered by their first entry. Never empty.
+ * @param lapsed the claims that have expired or exceeded their limit
  */
 public record Kept(long bytes, Lsn from, List<Hold> holds, List<Hold> lapsed) {
 
-    /** @param bytes of log from the first entry of the claim on, whole segments counted */
+    /** @param bytes the size of the log from the claim's first entry on, in whole segments */
     public record Hold(Claim claim, long bytes) {}
 
     public Kept {
@@ -21,7 +21,7 @@ public record Kept(long bytes, Lsn from, List<Hold> holds, List<Hold> lapsed) {
         lapsed = List.copyOf(lapsed);
     }
 
-    /** Most bytes that a claim of this kind holds; 0: there is none that counts. */
+    /** Returns the largest size that an active claim of this kind retains, or 0 if there is none. */
     public long bytesFor(Class<? extends Claim> kind) {
         return holds.stream().filter(hold -> kind.isInstance(hold.claim())).mapToLong(Hold::bytes).max().orElse(0);
     }

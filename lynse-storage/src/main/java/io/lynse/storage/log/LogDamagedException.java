@@ -2,7 +2,7 @@ package io.lynse.storage.log;
 
 import io.lynse.model.Lsn;
 
-/** Bytes that were once durable cannot be read back. This node's copy is to be quarantined and refilled, never cut. */
+/** Thrown when log data that was durable cannot be read back. The node's data must be quarantined and rebuilt. The log must never be truncated to hide the corruption. */
 public final class LogDamagedException extends RuntimeException {
 
     private final String file;
@@ -10,12 +10,12 @@ public final class LogDamagedException extends RuntimeException {
     private final Lsn lsn;
 
     /**
-     * @param file   path of the damaged file
-     * @param offset byte in the file at which the damaged frame or header begins
-     * @param lsn    the entry that should stand there
+     * @param file the path of the corrupt file
+     * @param offset the file offset of the corrupt frame or header
+     * @param lsn the entry expected at that offset
      */
     LogDamagedException(String file, long offset, Lsn lsn, String what) {
-        super("log damaged: %s at byte %d of %s (entry %s)".formatted(what, offset, file, lsn));
+        super("write-ahead log is corrupt: %s at byte %d of %s (entry %s)".formatted(what, offset, file, lsn));
         this.file = file;
         this.offset = offset;
         this.lsn = lsn;

@@ -4,32 +4,29 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/**
- * The directory that the log lives in: the port through which a test can cut the power. What is not forced may be lost: bytes
- * until {@link File#force}, creations, renames and deletions until {@link #forceDirectory}.
- */
+/** The directory that stores the log, as an interface so that tests can simulate power failures. File data may be lost until {@link File#force}. Creations, renames and deletions may be lost until {@link #forceDirectory}. */
 interface LogDisk {
 
-    /** Names of all files, in any order. */
+    /** Returns the names of all files, in any order. */
     List<String> list() throws IOException;
 
-    /** Makes an empty file, or empties the one of that name. */
+    /** Creates an empty file, truncating any existing file with that name. */
     File create(String name) throws IOException;
 
     /** Opens a file for reading and writing. */
     File open(String name) throws IOException;
 
-    /** Replaces a file of the new name. */
+    /** Renames a file, replacing any existing target. */
     void rename(String from, String to) throws IOException;
 
     void delete(String name) throws IOException;
 
     void forceDirectory() throws IOException;
 
-    /** For messages to people. */
+    /** Returns the file's path for use in messages. */
     String path(String name);
 
-    /** An open file. Positions are bytes from its start. */
+    /** An open file. Positions are byte offsets from its start. */
     interface File extends AutoCloseable {
 
         long size() throws IOException;

@@ -8,10 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Moves the two ends of the log on disk. Runs on the log's thread, when all frames are written; cutting and restarting also while
- * somebody holds the turn, so that nobody appends.
- */
+/** Truncates, resets and trims the log files. Runs on the log thread. Truncation and reset also require that all frames are written and that the caller holds the append lock. */
 final class LogEnds {
 
     private final ReadableLog log;
@@ -30,7 +27,7 @@ final class LogEnds {
         this.lock = lock;
     }
 
-    /** Removes the entries from {@code lsn} on, and the frames of one that is not complete. */
+    /** Removes the entries from {@code lsn} on, including the frames of an incomplete entry. */
     void cutFrom(long lsn) throws IOException {
         ReadableLog.Place place;
         try (var reader = new LogReader(log, lsn)) {
@@ -56,10 +53,10 @@ final class LogEnds {
         fail(withdrawn);
     }
 
-    /** Removes everything; the log then goes on behind {@code last}. */
+    /** Discards the whole log, which then continues after entry {@code last}. */
     void restartAfter(long last, long epoch) throws IOException {
-        long sequence = image.active().header.sequence() + 1; // only this thread and whoever holds the turn change it
-        // Until the intent is written, this segment does not follow the one before it and would be dropped at the next start.
+        long sequence = image.active().header.sequence() + 1; // Only this thread and the holder of the append lock change the active segment.
+        // Until the intent is durable, recovery drops this segment, because it does not continue its predecessor.
         Segment fresh = image.firstSegment(sequence, last, epoch);
         files.make(fresh);
         new CutIntent(sequence, sequence, SegmentHeader.BYTES, last + 1).write(disk);
@@ -78,9 +75,9 @@ final class LogEnds {
     }
 
     /**
-     * Drops segments from the front while all their entries are durable and not kept.
+     * Deletes the oldest segments as long as all their entries are durable and not retained.
      *
-     * @param kept the first entry that is kept; asked with the lock before each, because pins are taken meanwhile
+     * @param kept supplies the first retained entry. It is called under the lock for each segment, because pins can be added concurrently.
      */
     void trim(LongSupplier kept) throws IOException {
         while (true) {

@@ -5,10 +5,10 @@ import io.lynse.model.Lsn;
 import java.nio.ByteBuffer;
 
 /**
- * One entry as it stands in the log.
+ * One entry of the log.
  *
- * @param type    what the bytes are; 0 is the log's own and never seen outside
- * @param version of the bytes' format
- * @param payload position to limit; owned by the receiver. Of more than one frame, it lies where the reader was told
+ * @param type the payload type. Type 0 is reserved for the log and is never returned.
+ * @param version the payload format version
+ * @param payload the bytes from position to limit, owned by the receiver. A multi-frame payload is stored in a buffer from the caller's allocator.
  */
 public record LogEntry(Lsn lsn, Epoch epoch, int type, int version, ByteBuffer payload) {}

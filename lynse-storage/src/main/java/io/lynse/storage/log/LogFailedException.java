@@ -2,16 +2,13 @@ package io.lynse.storage.log;
 
 import java.util.Objects;
 
-/**
- * A write or fsync has failed. It is never retried (after a failed fsync nobody knows what the disk holds): the log takes
- * no more entries until the process is restarted. Entries that were not yet confirmed may or may not be on disk.
- */
+/** Thrown after a log write or fsync has failed. The operation is never retried, because the disk contents are unknown after a failed fsync. The log rejects all entries until the process restarts. Unacknowledged entries may or may not be on disk. */
 public final class LogFailedException extends RuntimeException {
     LogFailedException(Throwable cause) {
-        super("the log has failed and takes no more entries: " + cause, cause);
+        super("the write-ahead log has failed and rejects further entries: " + cause, cause);
     }
 
-    /** A new one for each caller, so that its stack trace tells who was refused. */
+    /** Returns a new instance with the same cause, so that each caller gets its own stack trace. */
     LogFailedException again() {
         return new LogFailedException(Objects.requireNonNull(getCause()));
     }

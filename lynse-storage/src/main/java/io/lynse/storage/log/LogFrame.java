@@ -5,11 +5,11 @@ import io.lynse.model.Lsn;
 import java.nio.ByteBuffer;
 
 /**
- * A part of an entry, at most 1 MiB: what is streamed to a follower.
+ * One frame of an entry, with at most 1 MiB of payload. Frames are the unit that is streamed to followers.
  *
- * @param entryBytes payload bytes of the whole entry
- * @param index      of the part, from 0
- * @param last       whether the entry is complete with it
- * @param payload    position to limit; owned by the receiver
+ * @param entryBytes the payload size of the whole entry
+ * @param index the frame's index within the entry, from 0
+ * @param last whether this frame completes the entry
+ * @param payload the bytes from position to limit, owned by the receiver
  */
 public record LogFrame(Lsn lsn, Epoch epoch, int type, int version, long entryBytes, int index, boolean last, ByteBuffer payload) {}

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the log knows in memory: its segments, where it ends, how far it is durable, and the frames that the disk does not have
- * yet. No I/O. Guarded by the log's lock.
- */
+/** The in-memory state of the log: its segments, its last and durable LSNs, and the frames not yet written. Performs no I/O. Guarded by the log's lock. */
 final class LogImage {
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -25,12 +22,12 @@ final class LogImage {
 
     private long lastLsn;
     private long durable;
-    private long noted; // durable LSN in the newest frame
-    private final List<Long> cuts = new ArrayList<>(); // LSN of every truncation in this process: few
+    private long noted; // The durable LSN recorded in the newest frame.
+    private final List<Long> cuts = new ArrayList<>(); // The LSN of every truncation since startup. Truncations are rare.
 
     /**
-     * @param found      what recovery found; entries up to {@code lastLsn} are durable by now
-     * @param segmentIds random numbers
+     * @param found the result of recovery. All of its entries are durable.
+     * @param segmentIds a source of random segment ids
      */
     LogImage(RecoveredLog found, LogSettings settings, SegmentFiles files, LongSupplier segmentIds) {
         this.segments = found.segments();
@@ -64,7 +61,7 @@ final class LogImage {
         return durable;
     }
 
-    /** Counts truncations. */
+    /** Returns the number of truncations, which readers use to detect them. */
     int generation() {
         return cuts.size();
     }
@@ -73,7 +70,7 @@ final class LogImage {
         return cuts.subList(generation, cuts.size()).stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Newest durable LSN that a frame carries. */
+    /** Returns the highest durable LSN that is recorded in a frame. */
     long noted() {
         return noted;
     }
@@ -82,7 +79,7 @@ final class LogImage {
         durable = Math.max(durable, lsn);
     }
 
-    /** Adds a frame of the entry behind the last one. The payload is copied. */
+    /** Appends a frame of the next entry. The payload is copied. */
     void put(EntryHead entry, int index, boolean last, ByteBuffer payload) {
         makeRoom(Frame.spaceFor(payload.remaining()), entry.lsn(), index);
         pending.add(active(), entry, index, last, durable, payload);
@@ -93,7 +90,7 @@ final class LogImage {
         }
     }
 
-    /** Adds a frame that says how far the log is durable. Only between entries. */
+    /** Appends a marker frame that records the durable LSN. Allowed only between entries. */
     void putMark() {
         makeRoom(Frame.HEAD_BYTES, lastLsn + 1, 0);
         pending.add(active(), new EntryHead(lastLsn, epochs.last(), Frame.MARK, 0, 0), 0, true, durable, EMPTY);
@@ -117,12 +114,12 @@ final class LogImage {
                 epochs.last())));
     }
 
-    /** A segment to begin a log with, behind entry {@code last}, which is of {@code epoch}. */
+    /** Creates the first segment of a log that continues after entry {@code last}, whose epoch is {@code epoch}. */
     Segment firstSegment(long sequence, long last, long epoch) {
         return new Segment(new SegmentHeader(files.capacityAfter(0), segmentIds.getAsLong(), sequence, last + 1, 0, 0, last == 0 ? 0 : epoch));
     }
 
-    /** Begins anew. @return the segments that are out */
+    /** Resets the log to a single empty segment and returns the dropped segments. */
     List<Segment> restart(Segment first, long last, long epoch) {
         List<Segment> dropped = List.copyOf(segments);
         dropped.forEach(Segment::drop);
@@ -141,13 +138,13 @@ final class LogImage {
     }
 
     /**
-     * The files that have these entries, durable ones, and what is before them in the first.
+     * Returns the segment prefixes that contain a range of durable entries. The first prefix also includes any earlier entries of its segment.
      *
-     * @param from one above {@code upTo}: none of them is wanted. There is a file all the same, from which a log goes on
-     * @param last where the entry behind {@code upTo} begins
+     * @param from the first entry. If it is {@code upTo + 1}, the range is empty, but one prefix is still returned so that a log can continue from it.
+     * @param last the segment in which the entry after {@code upTo} starts
      */
     List<LogPart> parts(long from, long upTo, Segment last, int lastOffset) {
-        // An entry's segment has a file, that of an entry to come may not have one yet.
+        // The segment of an existing entry has a file, but the segment of a future entry may not have one yet.
         Segment first = segmentOf(Math.max(firstLsn(), Math.min(from, upTo)));
         var parts = new ArrayList<LogPart>();
         for (Segment segment : segments) {
@@ -159,7 +156,7 @@ final class LogImage {
         return parts;
     }
 
-    /** The first whole entry of the files that have no part of this one nor of any before it; null: there is no such file. */
+    /** Returns the first whole entry of the first segment that starts after the given entry, or null if there is no such segment. */
     @Nullable Lsn firstBehind(long lsn) {
         for (Segment segment : segments) {
             if (segment.header.firstLsn() > lsn) return new Lsn(segment.header.firstWholeLsn());
@@ -167,7 +164,7 @@ final class LogImage {
         return null;
     }
 
-    /** The segment in which an entry begins, or will begin. */
+    /** Returns the segment in which an entry starts or will start. */
     Segment segmentOf(long lsn) {
         for (Segment segment : segments.reversed()) {
             if (segment.header.beginsAtOrBefore(lsn)) return segment;
@@ -180,7 +177,7 @@ final class LogImage {
         return place < segments.size() ? segments.get((int) place) : null;
     }
 
-    /** Takes the segments behind one out, last first. */
+    /** Removes all segments after the given one and returns them, newest first. */
     List<Segment> dropAfter(Segment segment) {
         var behind = segments.subList((int) (segment.header.sequence() - segments.getFirst().header.sequence() + 1), segments.size());
         List<Segment> dropped = List.copyOf(behind).reversed();
@@ -189,7 +186,7 @@ final class LogImage {
         return dropped;
     }
 
-    /** Forgets the frames from a place in the last segment on, where entry {@code lsn} begins. */
+    /** Removes the frames from the given offset of the last segment on, where entry {@code lsn} starts. */
     void cut(Segment segment, int offset, long lsn) {
         segment.cut(offset);
         lastLsn = lsn - 1;
@@ -199,9 +196,9 @@ final class LogImage {
         cuts.add(lsn);
     }
 
-    /** On the log's thread: takes the oldest segment out if all its entries are below {@code lsn}; null when there is none such. */
+    /** Removes and returns the oldest segment if all its entries are below {@code lsn}, and otherwise returns null. Call on the log thread. */
     @Nullable Segment dropFirstBelow(long lsn) {
-        if (segments.size() < 2 || segments.get(1).file == null) return null; // a log without a file would forget its numbers
+        if (segments.size() < 2 || segments.get(1).file == null) return null; // Keep at least one file, or a restart would lose the LSN sequence.
         SegmentHeader next = segments.get(1).header;
         long last = next.firstIndex() == 0 ? next.firstLsn() - 1 : next.firstLsn();
         if (last >= lsn) return null;

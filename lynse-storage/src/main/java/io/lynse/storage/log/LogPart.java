@@ -1,9 +1,9 @@
 package io.lynse.storage.log;
 
 /**
- * The beginning of a segment file. It does not change while its entries are kept, and those in it are committed.
+ * A prefix of a segment file. It contains only committed entries and is immutable while they are retained.
  *
- * @param name  in the log's directory
- * @param bytes up to the end of its last frame that counts
+ * @param name the file name in the log directory
+ * @param bytes the length up to the end of the last included frame
  */
 public record LogPart(String name, int bytes) {}

@@ -3,11 +3,7 @@ package io.lynse.storage.log;
 import io.lynse.model.Lsn;
 import java.time.Duration;
 
-/**
- * Keeps the entries from one on in the log, whatever is trimmed: while a checkpoint's files are copied, by a new follower for instance. It
- * lapses after {@link RetentionLimits#pinAgeMax}, and when the disk runs low; whoever reads on gets {@link LogTrimmedException} then.
- * Safe for use by several threads.
- */
+/** Prevents the log from being trimmed past an entry, for example while a new follower copies a checkpoint. The pin expires after {@link RetentionLimits#pinAgeMax} or when disk space runs low, and readers may then get {@link LogTrimmedException}. Thread-safe. */
 public final class LogPin implements AutoCloseable {
 
     private final Retention retention;
@@ -26,7 +22,7 @@ public final class LogPin implements AutoCloseable {
         this.sinceNanos = sinceNanos;
     }
 
-    /** The first entry that is kept. */
+    /** Returns the first retained entry. */
     public Lsn from() {
         return from;
     }
@@ -43,13 +39,13 @@ public final class LogPin implements AutoCloseable {
         return new Claim.Pin(owner, reason, from, Duration.ofNanos(nowNanos - sinceNanos));
     }
 
-    /** Its owner gives up first what relies on it. */
+    /** Expires the pin after letting its owner release whatever depends on it. */
     void lapse() {
         lapse.run();
         close();
     }
 
-    /** Lets the entries go. They go at the next trim. */
+    /** Releases the pin. The next trim may delete its entries. */
     @Override
     public void close() {
         retention.unpin(this);

@@ -7,22 +7,18 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads in order while others append: whole entries ({@link #next}) or frame by frame ({@link #nextFrame}), which also shows
- * the part of an entry that is still being appended. For use by one thread. It has files of its own, so that interrupting the
- * thread harms nobody else.
- */
+/** Reads the log sequentially while it is being appended to. {@link #next} returns whole entries. {@link #nextFrame} returns single frames, including those of an incomplete entry. Not thread-safe. Each reader opens its own file handles, so interrupting its thread does not affect other users of the log. */
 public final class LogReader implements AutoCloseable {
 
-    /** Where the payload of an entry is put. */
+    /** Allocates the buffer for an entry's payload. */
     public interface Room {
-        /** An empty buffer of that many bytes. */
+        /** Returns an empty buffer of the given size. */
         ByteBuffer of(int bytes);
     }
 
     private final ReadableLog log;
-    private long lsn; // of the entry to read
-    private int index; // of its frame to read
+    private long lsn; // The entry to read next.
+    private int index; // The index of its next frame.
     private int generation;
     private Segment segment;
     private int offset;
@@ -40,28 +36,32 @@ public final class LogReader implements AutoCloseable {
     }
 
     /**
-     * The next entry; null when the reader stands at the end of the log for now. It may be asked again later.
+     * Returns the next entry, or null at the current end of the log. A later call may return more entries.
      *
-     * @throws LogTrimmedException if the entry has been trimmed meanwhile
-     * @throws LogDamagedException if its bytes are damaged
-     * @throws IllegalStateException if the entry was there and has been truncated, or if a part of it was already read
-     * @throws UncheckedIOException if the disk cannot be read
+     * @throws LogTrimmedException if the entry has been trimmed
+     * @throws LogDamagedException if the entry is corrupt
+     * @throws IllegalStateException if entries that were already read have been truncated, or if this entry was partially read
+     * @throws UncheckedIOException on an I/O error
      */
     public @Nullable LogEntry next() {
         return next(ByteBuffer::allocate);
     }
 
-    /** As above. @param room for an entry of several frames; one of a single frame lies on the heap */
+    /**
+     * Returns the next entry, using a custom allocator.
+     *
+     * @param room allocates the payload of a multi-frame entry. Single-frame payloads are allocated on the heap.
+     */
     public @Nullable LogEntry next(Room room) {
-        if (index != 0) throw new IllegalStateException("frame " + index + " of entry " + lsn + " comes next");
+        if (index != 0) throw new IllegalStateException("cannot read a whole entry: the reader is at frame " + index + " of entry " + lsn);
         if (!reachesBehind(lsn)) return null;
         ByteBuffer payload = null;
         Frame frame;
         do {
             frame = standing();
-            if (frame == null && payload == null) return null; // truncated this very moment
+            if (frame == null && payload == null) return null; // The entry was truncated concurrently.
             if (frame == null) throw truncated();
-            // The size is believed because the head's CRC is true and the log knows the entry to be complete.
+            // The size is trustworthy, because the header CRC is valid and the entry is known to be complete.
             if (payload == null) payload = frame.last() ? ByteBuffer.allocate(frame.payloadBytes()) : room.of(Math.toIntExact(frame.entry().payloadBytes()));
             take(frame, payload);
         } while (!frame.last());
@@ -69,7 +69,7 @@ public final class LogReader implements AutoCloseable {
         return new LogEntry(new Lsn(entry.lsn()), new Epoch(entry.epoch()), entry.type(), entry.version(), payload.flip());
     }
 
-    /** The next frame; null when there is none for now. Throws as {@link #next} does. */
+    /** Returns the next frame, or null at the current end of the log. Throws the same exceptions as {@link #next}. */
     public @Nullable LogFrame nextFrame() {
         Frame frame = standing();
         if (frame == null) return null;
@@ -80,19 +80,19 @@ public final class LogReader implements AutoCloseable {
                 new Lsn(entry.lsn()), new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payloadBytes(), frame.index(), frame.last(), payload.flip());
     }
 
-    /** The frame that is to be read next, which the window holds; null when there is none for now. */
+    /** Loads the next frame into the window without consuming it. Returns null at the end of the log. */
     private @Nullable Frame standing() {
         try {
             return advance();
         } catch (IOException failure) {
             ReadableLog.Extent now = log.extent(segment);
-            if (now.generation() != generation) return standing(); // its file went with what was cut
+            if (now.generation() != generation) return standing(); // A truncation deleted the file.
             if (now.dropped()) throw trimmed();
             throw new UncheckedIOException("cannot read the log: " + failure.getMessage(), failure);
         }
     }
 
-    /** Copies the payload of the frame that stands next, and steps behind it. */
+    /** Copies the payload of the current frame and advances past it. */
     private void take(Frame frame, ByteBuffer into) {
         into.put(window.payload(offset, frame));
         offset += frame.space();
@@ -100,7 +100,7 @@ public final class LogReader implements AutoCloseable {
         index = frame.last() ? 0 : frame.index() + 1;
     }
 
-    /** The entry that is read next, or goes on. */
+    /** Returns the LSN of the entry that is being read or will be read next. */
     public Lsn nextLsn() {
         return new Lsn(lsn);
     }
@@ -111,17 +111,17 @@ public final class LogReader implements AutoCloseable {
             if (file != null) file.close();
             file = null;
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot close the log's reader", failure);
+            throw new UncheckedIOException("cannot close the log reader", failure);
         }
     }
 
-    /** Where the entry that comes next begins. */
+    /** Returns the position at which the next entry starts. */
     ReadableLog.Place position() throws IOException {
         advance();
         return new ReadableLog.Place(segment, offset, generation);
     }
 
-    /** Moves to the frame that is to be read and returns it; null at the end. */
+    /** Seeks to the next frame to read and returns it, or returns null at the end of the log. */
     private @Nullable Frame advance() throws IOException {
         while (true) {
             ReadableLog.Extent extent = log.extent(segment);
@@ -137,25 +137,29 @@ public final class LogReader implements AutoCloseable {
         }
     }
 
-    /** A mark, or a frame between the place that the index knew and the entry wanted. */
+    /** Returns whether to skip a frame: either a marker, or a frame between the indexed position and the requested entry. */
     private boolean precedes(Frame frame) {
         return frame.isMark() || frame.entry().lsn() < lsn;
     }
 
-    /** Whether what was read just now was still the log's: else the bytes may have changed under our hands. */
+    /** Returns whether the segment was neither truncated nor trimmed during the read. Otherwise, the bytes may have changed concurrently. */
     private boolean unchanged(ReadableLog.Extent seen) {
         ReadableLog.Extent now = log.extent(segment);
         return now.generation() == seen.generation() && !now.dropped();
     }
 
-    /** Whether the log has all of an entry. @throws IllegalStateException if one that was already read has been truncated */
+    /**
+     * Returns whether the log contains the complete entry.
+     *
+     * @throws IllegalStateException if an entry that was already read has been truncated
+     */
     private boolean reachesBehind(long entry) {
         ReadableLog.Extent extent = log.extent(segment);
         if (extent.generation() != generation && log.lowestCutSince(generation) < entry) throw truncated();
         return entry <= log.lastLsn();
     }
 
-    /** Something was truncated. What was read before must still be there; what the window holds may not be. */
+    /** Repositions the reader after a truncation. Entries already read must still exist, and buffered bytes are discarded. */
     private void relocate() throws IOException {
         long cut = log.lowestCutSince(generation);
         if (cut < lsn || (cut == lsn && index > 0)) throw truncated();
@@ -163,7 +167,7 @@ public final class LogReader implements AutoCloseable {
             ReadableLog.Place place = log.place(lsn);
             generation = place.generation();
             enter(place.segment(), place.offset());
-        } else { // inside an entry that stays: so does its segment
+        } else { // The current entry survived, and so did its segment.
             generation = log.extent(segment).generation();
             window = new FrameWindow(this::fill, segment.header.id(), window);
         }
@@ -190,6 +194,6 @@ public final class LogReader implements AutoCloseable {
     }
 
     private IllegalStateException truncated() {
-        return new IllegalStateException("entries that were read before " + lsn + " have been truncated");
+        return new IllegalStateException("entries already read before LSN " + lsn + " have been truncated");
     }
 }

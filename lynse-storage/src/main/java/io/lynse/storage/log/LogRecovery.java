@@ -11,18 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the files of a log into a state from which it can go on.
- * <p>All frames are read in order. Where the expected one is missing or does not match its CRC, the log ends, and the question
- * is whether it once went on. Every frame tells how far the log was durable when it was made; so the newest such mark anywhere, also
- * behind the bad place, decides:
+ * Recovers the log files after a restart, so that appends can continue.
+ *
+ * <p>Recovery reads all frames in order. The log ends at the first frame that is missing or fails its CRC. Every frame records the durable LSN at the time it was created. The highest such LSN in any frame, including frames after the invalid one, decides what that means:
  * <ul>
- *   <li>the entry that should stand there was durable: <b>damage</b>, reported and never repaired by forgetting;
- *   <li>else nobody was ever told that it is there: a <b>torn tail</b>. It is cut, at the beginning of its entry, and its bytes
- *       are zeroed and forced before anything is appended. Otherwise frames behind the bad place could become reachable
- *       again once new ones of the same length stand before them.
+ * <li>If the missing entry was durable, the log is <b>corrupt</b>. Recovery reports this and never truncates it away.
+ * <li>Otherwise, the entry was never acknowledged, and this is a <b>torn tail</b>. The log is truncated at the start of that entry, and the rest is zeroed and fsynced before any append. Without that, stale frames could become reachable again when new frames of the same length are written before them.
  * </ul>
- * Damage in files that nobody needs any more ends nothing: the log then begins behind them.
- * Cost: one pass over all bytes of the log, CRC included.
+ * Corruption in segments that are no longer needed is not fatal: the log then starts after them. Recovery makes one pass over the whole log and verifies every CRC.
  */
 final class LogRecovery {
 
@@ -34,15 +30,15 @@ final class LogRecovery {
     private final List<Segment> segments = new ArrayList<>();
     private final EpochTable epochs = new EpochTable();
     private final Lsn needed;
-    private final long provable; // last entry that must be there if a mark says that it was durable
+    private final long provable; // The last entry that must exist if a frame records it as durable.
 
     private long noted;
-    private long lsn = 1; // of the entry that comes next or goes on
-    private int index; // of its frame that comes next
+    private long lsn = 1; // The entry expected next, or in progress.
+    private int index; // The index of its next frame.
     private long epoch;
-    private Frame.@Nullable EntryHead open; // an entry whose last frame has not come yet
+    private Frame.@Nullable EntryHead open; // The entry whose last frame has not been read yet.
     private long openBytes;
-    private int startSegment = -1; // where the open entry begins; -1: in a segment that was trimmed
+    private int startSegment = -1; // Where the open entry starts, or -1 if that segment was trimmed.
     private int startOffset;
 
     private LogRecovery(LogDisk disk, SegmentFiles files, long provable, Lsn needed) {
@@ -52,19 +48,19 @@ final class LogRecovery {
         this.provable = provable;
     }
 
-    /** @param needed the first entry that must be there; those before it may be damaged */
+    /** @param needed the first entry that must be intact. Earlier entries may be corrupt. */
     static RecoveredLog run(LogDisk disk, SegmentFiles files, Lsn needed) throws IOException {
         return new LogRecovery(disk, files, Long.MAX_VALUE, needed).recover();
     }
 
-    /** @param whole the copy has all entries up to here; behind that a frame may be missing however durable it was */
+    /** @param whole the last entry that the copy must contain. Later frames may be missing even if they were durable. */
     static RecoveredLog ofCopy(LogDisk disk, SegmentFiles files, Lsn whole) throws IOException {
         return new LogRecovery(disk, files, whole.value(), Lsn.NONE.next()).recover();
     }
 
     private RecoveredLog recover() throws IOException {
         List<Long> sequences = CutIntent.finish(disk, files.recover());
-        disk.forceDirectory(); // a name that we see may not be durable yet when only the process crashed
+        disk.forceDirectory(); // After a process crash, a visible file name may not be durable yet.
         for (long sequence : sequences) segments.add(opened(sequence));
         if (segments.isEmpty()) return new RecoveredLog(segments, epochs, 0, 0);
         SegmentHeader first = segments.getFirst().header;
@@ -77,19 +73,19 @@ final class LogRecovery {
         if (lsn <= Math.min(noted, provable) || (index > 0 && startSegment < 0)) {
             Segment segment = segments.get(end);
             var damage = new LogDamagedException(
-                    disk.path(segment.header.fileName()), segment.end(), new Lsn(lsn), "no readable frame " + index + " of an entry that was durable");
+                    disk.path(segment.header.fileName()), segment.end(), new Lsn(lsn), "missing or invalid frame " + index + " of a durable entry");
             if (end + 1 == segments.size() || segments.get(end + 1).header.firstWholeLsn() > needed.value()) throw damage;
-            LOG.atWarn().setCause(damage).addKeyValue("needed_from", needed).log("damaged log dropped: a checkpoint has its entries");
+            LOG.atWarn().setCause(damage).addKeyValue("needed_from", needed).log("dropped corrupt log segments that are covered by a checkpoint");
             return recoverBehind(end);
         }
         cut(end, more);
         epochs.trim(first.firstWholeLsn());
-        if (provable < Long.MAX_VALUE) noted = 0; // the copy's files may never have been forced
+        if (provable < Long.MAX_VALUE) noted = 0; // The files of a copy may never have been fsynced.
         forceUnmarked();
         return new RecoveredLog(segments, epochs, lsn - 1, noted);
     }
 
-    /** Oldest first, as a trim: a crash meanwhile leaves no gap. */
+    /** Drops the segments up to the corrupt one and recovers again. Deletes the oldest first, so that a crash leaves no gap. */
     private RecoveredLog recoverBehind(int damaged) throws IOException {
         for (Segment kept : segments.subList(damaged + 1, segments.size())) Objects.requireNonNull(kept.file).close();
         for (Segment dropped : segments.subList(0, damaged + 1)) files.remove(dropped);
@@ -112,7 +108,7 @@ final class LogRecovery {
         long size = file.size();
         if (size != header.capacity()) {
             file.close();
-            throw new LogDamagedException(disk.path(name), size, unknown, "the file was made with " + header.capacity() + " bytes and is cut short");
+            throw new LogDamagedException(disk.path(name), size, unknown, "truncated segment file (expected " + header.capacity() + " bytes)");
         }
         var segment = new Segment(header);
         segment.file = file;
@@ -120,7 +116,7 @@ final class LogRecovery {
         return segment;
     }
 
-    /** Reads frames until one is missing. @return index of the segment in which the log ends, at that segment's end */
+    /** Reads frames until one is missing or invalid. Returns the index of the segment in which the log ends. That segment's end offset is the end of the log. */
     private int readToTheEnd() throws IOException {
         FrameWindow window = null;
         for (int place = 0; ; place++) {
@@ -141,7 +137,7 @@ final class LogRecovery {
         if (frame.isMark()) return open == null && index == 0 && entry.lsn() == lsn - 1;
         if (entry.lsn() != lsn || frame.index() != index || entry.epoch() < epoch) return false;
         if (index == 0) return frame.last() == (frame.payloadBytes() == entry.payloadBytes());
-        if (open == null) return true; // the rest of an entry whose beginning was trimmed
+        if (open == null) return true; // The rest of an entry whose start was trimmed.
         return entry.equals(open) && frame.last() == (openBytes + frame.payloadBytes() == entry.payloadBytes());
     }
 
@@ -169,7 +165,7 @@ final class LogRecovery {
         }
     }
 
-    /** Looks behind the end for heads that tell how far the log was durable. @return whether any are there */
+    /** Scans past the end of the log for frame headers and records their durable LSNs. Returns whether it found any. */
     private boolean noteMarksFrom(int place) throws IOException {
         boolean any = false;
         for (int i = place; i < segments.size(); i++) {
@@ -185,7 +181,7 @@ final class LogRecovery {
         return any;
     }
 
-    /** Cuts at the end, or where the entry begins that is not complete. */
+    /** Truncates the log at its end, or at the start of an incomplete last entry. */
     private void cut(int end, boolean more) throws IOException {
         int place = index > 0 ? startSegment : end;
         Segment segment = segments.get(place);
@@ -198,17 +194,13 @@ final class LogRecovery {
         index = 0;
     }
 
-    /**
-     * Forces what was cut, and what was read: after a crash of the process alone, entries may have come from memory that the disk
-     * does not have yet. What nobody has called durable is written once more before: where a force has failed, the kernel takes its pages for clean, and
-     * the next one would succeed and do nothing for them.
-     */
+    /** Fsyncs the truncation and the recovered entries, which may exist only in the page cache after a process crash. Data that is not recorded as durable is rewritten first. After a failed fsync, the kernel marks the pages clean, so another fsync would succeed without writing them. */
     private void forceUnmarked() throws IOException {
         for (int i = segments.size() - 1; i >= 0; i--) {
             Segment segment = segments.get(i);
             LogDisk.File file = Objects.requireNonNull(segment.file);
             boolean reachesBack = segment.header.firstLsn() <= noted;
-            // A copy's files were just written, and there all of them count as unmarked.
+            // The files of a copy were just written, so they need no rewrite.
             if (provable == Long.MAX_VALUE) writeAgain(file, reachesBack ? segment.offsetBefore(noted) : 0, segment.end());
             file.force();
             if (reachesBack) return;

@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The one thread that writes and forces. It works in groups: take all frames that wait, write them, force once, tell everyone who
- * waited. Fields are guarded by the log's lock unless said otherwise; methods that others call want it held.
- */
+/** The single thread that writes and fsyncs the log. It uses group commit: it takes all pending frames, writes them, fsyncs once, and notifies all waiters. Unless noted otherwise, the log's lock guards all fields, and other threads must hold it when they call methods. */
 final class LogThread {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
@@ -38,8 +35,8 @@ final class LogThread {
     private boolean forceWanted;
     private boolean turnTaken;
     private boolean closing;
-    private long marked; // newest durable LSN that is itself on disk
-    private volatile long atDiskSince = IDLE; // by System.nanoTime; for everybody
+    private long marked; // The highest durable LSN that is itself durably recorded.
+    private volatile long atDiskSince = IDLE; // From System.nanoTime. Readable without the lock.
     private @Nullable LogFailedException failure;
 
     LogThread(LogSettings settings, SegmentFiles files, LogImage image, ReentrantLock lock, Condition turn, Condition space) {
@@ -58,7 +55,10 @@ final class LogThread {
         thread.start();
     }
 
-    /** @throws LogFailedException after a failure; IllegalStateException after {@link #close} */
+    /**
+     * @throws LogFailedException if the log has failed
+     * @throws IllegalStateException if {@link #close} has been called
+     */
     void checkRunning() {
         if (failure != null) throw failure.again();
         if (closing) throw new IllegalStateException("the log is closed");
@@ -77,7 +77,7 @@ final class LogThread {
         work.signal();
     }
 
-    /** While somebody is inside an entry, no mark can be put. */
+    /** Records whether the append lock is held. No marker can be written in the middle of an entry. */
     void turnTaken(boolean taken) {
         turnTaken = taken;
     }
@@ -91,7 +91,7 @@ final class LogThread {
         work.signal();
     }
 
-    /** Fails by its future alone: whoever waits has appended already, and a failed log may have the entry on disk all the same. */
+    /** Returns a future that completes when the entry is durable. A log failure is reported through the future, not thrown, because the entry is already appended and may be on disk. */
     CompletableFuture<Lsn> sync(long lsn) {
         if (failure != null) return CompletableFuture.failedFuture(failure.again());
         checkRunning();
@@ -100,22 +100,30 @@ final class LogThread {
     }
 
     /**
-     * Entries from {@code lsn} on are gone, and so is what said how far the log is durable.
+     * Handles the removal of the entries from {@code lsn} on, along with the frames that recorded the durable LSN.
      *
-     * @param markedMax durable LSN that may still be marked on disk
-     * @return those who wait for one of these entries
+     * @param markedMax the highest durable LSN that can still be recorded on disk
+     * @return the waiters for the removed entries
      */
     List<Waiter> forget(long lsn, long markedMax) {
         marked = Math.min(marked, markedMax);
         return syncs.takeFrom(lsn);
     }
 
-    /** Runs work on the thread once all frames appended so far are written. Waits for its end. @throws LogFailedException if it fails, and with it the log */
+    /**
+     * Runs a task on the log thread after all frames appended so far are written, and waits for it.
+     *
+     * @throws LogFailedException if the task fails, which also fails the log
+     */
     void run(FileTasks.Work fileWork) {
         waitFor(tasks.add(fileWork));
     }
 
-    /** Runs a trim on the thread, which does not wait for room before it. Waits for its end. @throws LogFailedException if it fails, and with it the log */
+    /**
+     * Runs a trim on the log thread, even while writes are stalled on a full disk, and waits for it.
+     *
+     * @throws LogFailedException if the trim fails, which also fails the log
+     */
     void trim(FileTasks.Work trim) {
         waitFor(tasks.addTrim(trim));
     }
@@ -128,23 +136,23 @@ final class LogThread {
         }
     }
 
-    /** From now on a full disk ends the log, as any other failure does. */
+    /** Makes a full disk fail the log like any other I/O error from now on. */
     void waitForRoomNoLonger() {
         writer.waitForRoomNoLonger();
     }
 
-    /** For how long the disk has kept the thread waiting by now, for whatever it does there, room included; zero: it does not. For everybody. */
+    /** Returns how long the current disk operation has been running, including any wait for free space, or zero if there is none. Needs no lock. */
     Duration diskSilence() {
         long since = atDiskSince;
         return since == IDLE ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
     }
 
-    /** Whether the disk has no room for what was appended. */
+    /** Returns whether writes are stalled because the disk is full. */
     boolean isStalled() {
         return writer.isStalled();
     }
 
-    /** Makes everything durable, ends the thread and waits for it. Called without the lock. */
+    /** Makes all entries durable, stops the thread and waits for it. Call without the lock. */
     void close() {
         lock.lock();
         try {
@@ -174,14 +182,14 @@ final class LogThread {
             }
             group(true);
             if (!turnTakenNow()) flushWithMark();
-        } catch (Throwable cause) { // whatever it is: nobody else would tell those who wait
+        } catch (Throwable cause) { // Catch everything, or waiters would never be notified.
             fail(cause);
         } finally {
             end();
         }
     }
 
-    /** @return false when the log is closing and nothing is left to do but the last flush */
+    /** Waits for work. Returns false when the log is closing and only the final flush remains. */
     private boolean awaitWork() {
         lock.lock();
         try {
@@ -194,7 +202,7 @@ final class LogThread {
                 } else if (idleNanos > 0) {
                     idleNanos = work.awaitNanos(idleNanos);
                 } else if (turnTaken) {
-                    idleNanos = settings.markAfter().toNanos() + 1; // no mark inside an entry: look again later
+                    idleNanos = settings.markAfter().toNanos() + 1; // A marker cannot be written inside an entry, so check again later.
                 } else {
                     image.putMark();
                     forceWanted = true;
@@ -202,7 +210,7 @@ final class LogThread {
                 }
             }
         } catch (InterruptedException stray) {
-            return true; // nobody has a reason to interrupt this thread; an empty group does no harm
+            return true; // This thread is never interrupted deliberately, and an empty group is harmless.
         } finally {
             lock.unlock();
         }
@@ -212,7 +220,7 @@ final class LogThread {
         void run() throws IOException;
     }
 
-    /** Every step is timed by itself: a disk that is slow and busy answers all the same. */
+    /** Runs and times one disk operation. Each is timed separately, so that a slow but working disk does not appear stuck. */
     private void atDisk(Step step) throws IOException {
         atDiskSince = System.nanoTime();
         try {
@@ -222,7 +230,7 @@ final class LogThread {
         }
     }
 
-    /** Trims; writes what waits; forces if anybody wants it; then does the file work that was asked for before. */
+    /** Runs one group commit: runs the trims, writes the pending frames, fsyncs if requested, and then runs one queued file task. */
     private void group(boolean always) throws IOException {
         atDisk(tasks::carryOutTrims);
         List<PendingFrames.Run> runs;
@@ -236,7 +244,7 @@ final class LogThread {
             forceWanted = false;
             spaceWanted = false;
             runs = image.pending.take();
-            task = tasks.poll(); // now, not later: what it relies on must be among the frames just taken
+            task = tasks.poll(); // Poll together with the frames, so that all frames the task depends on are written first.
             target = image.lastLsn();
             noted = image.noted();
         } finally {
@@ -272,7 +280,7 @@ final class LogThread {
         for (DurabilityListener listener : listeners) listener.durable(lsn);
     }
 
-    /** Makes everything durable and says so on disk. On the thread, while nobody is inside an entry. */
+    /** Makes all entries durable and records that in a marker. Call on the log thread while no entry is in progress. */
     void flushWithMark() throws IOException {
         group(true);
         lock.lock();
@@ -299,7 +307,7 @@ final class LogThread {
     }
 
     private void fail(Throwable cause) {
-        LOG.atError().setCause(cause).log("the write-ahead log failed and takes no more entries");
+        LOG.atError().setCause(cause).log("write-ahead log failed and rejects further entries");
         List<Waiter> waiting;
         var told = new LogFailedException(cause);
         lock.lock();

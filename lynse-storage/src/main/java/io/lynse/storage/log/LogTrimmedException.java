@@ -2,17 +2,17 @@ package io.lynse.storage.log;
 
 import io.lynse.model.Lsn;
 
-/** The entry asked for is no longer in the log: whoever needs it must be refilled from files. */
+/** Thrown when a requested entry has been trimmed from the log. A follower that needs it must be rebuilt from a snapshot. */
 public final class LogTrimmedException extends RuntimeException {
 
     private final Lsn first;
 
     LogTrimmedException(Lsn wanted, Lsn first) {
-        super("entry " + wanted + " was trimmed, the log begins at " + first);
+        super("entry " + wanted + " has been trimmed; the log starts at " + first);
         this.first = first;
     }
 
-    /** The first entry that the log still has. */
+    /** Returns the first entry that is still in the log. */
     public Lsn first() {
         return first;
     }

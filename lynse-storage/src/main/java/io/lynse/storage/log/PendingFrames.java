@@ -7,13 +7,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * Frames that the disk does not have yet, encoded and in order. Appenders add at the end, the log's thread takes all and writes
- * each run with one call; until it has, readers find the bytes here. Guarded by the log's lock, but for the content of what was taken.
- */
+/** The encoded frames that have not been written yet, in order. Appenders add frames at the end. The log thread takes them all and writes each run with one call. Until then, readers are served from here. Guarded by the log's lock, except for the contents of taken runs. */
 final class PendingFrames {
 
-    /** Frames that follow each other in one segment. */
+    /** Consecutive frames of one segment. */
     static final class Run {
         final Segment segment;
         final int offset;
@@ -29,7 +26,7 @@ final class PendingFrames {
             return offset + bytes.position();
         }
 
-        /** What is to be written at {@link #offset}. */
+        /** Returns the bytes to write at {@link #offset}. */
         ByteBuffer content() {
             return bytes.duplicate().flip();
         }
@@ -42,13 +39,13 @@ final class PendingFrames {
     private List<Run> taken = List.of();
     private int bytes;
 
-    /** Keeps as many buffers as may wait, so that none is left to the collector, which does not see their size. */
+    /** Pools enough buffers for the pending limit. Direct buffers should not be left to the garbage collector, which does not see their size. */
     PendingFrames(LogSettings settings) {
         runBytes = Frame.spaceFor(settings.frameBytesMax());
         freeMax = settings.pendingBytesMax() / runBytes + 1;
     }
 
-    /** Bytes that wait or are being written. */
+    /** Returns the number of bytes that are queued or being written. */
     int bytes() {
         return bytes;
     }
@@ -57,7 +54,7 @@ final class PendingFrames {
         return bytes == 0;
     }
 
-    /** Adds a frame at the segment's end. The payload is copied; its position stays. */
+    /** Appends a frame to the segment. Copies the payload without changing its position. */
     void add(Segment segment, Frame.EntryHead entry, int index, boolean last, long durable, ByteBuffer payload) {
         int payloadBytes = payload.remaining();
         int space = Frame.spaceFor(payloadBytes);
@@ -67,7 +64,7 @@ final class PendingFrames {
         out.put(at + Frame.HEAD_BYTES, payload, payload.position(), payloadBytes);
         var frame = new Frame(entry, index, last, durable, payloadBytes, Frame.crc(out, at + Frame.HEAD_BYTES, payloadBytes));
         frame.write(out, at, segment.header.id());
-        for (int pad = at + Frame.HEAD_BYTES + payloadBytes; pad < at + space; pad++) out.put(pad, (byte) 0); // buffers are reused
+        for (int pad = at + Frame.HEAD_BYTES + payloadBytes; pad < at + space; pad++) out.put(pad, (byte) 0); // Clear the padding, because buffers are reused.
         out.position(at + space);
         segment.add(frame);
         bytes += space;
@@ -84,14 +81,14 @@ final class PendingFrames {
         return run;
     }
 
-    /** Hands everything that waits to the log's thread; it calls {@link #written} before it takes more. */
+    /** Hands all queued runs to the log thread, which must call {@link #written} before it takes more. */
     List<Run> take() {
         taken = waiting;
         waiting = new ArrayList<>();
         return taken;
     }
 
-    /** What was taken is in the files now. */
+    /** Records that the taken runs have been written. */
     void written() {
         for (Run run : taken) {
             bytes -= run.bytes.position();
@@ -101,7 +98,7 @@ final class PendingFrames {
         taken = List.of();
     }
 
-    /** Copies bytes that are here from {@code offset} on into the buffer, as many as it takes or as one run has. */
+    /** Copies pending bytes starting at {@code offset} into the buffer, until the buffer is full or the run ends. */
     void copy(Segment segment, int offset, ByteBuffer into) {
         for (List<Run> runs : List.of(taken, waiting)) {
             for (Run run : runs) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link LogReader}s see of the log while others append, cut and trim: where frames lie, and those that no file has yet. */
+/** The view of the log for {@link LogReader}s during concurrent appends, truncations and trims. It locates frames and serves those that are not written yet. */
 final class ReadableLog {
 
     private final LogDisk disk;
@@ -20,10 +20,10 @@ final class ReadableLog {
         this.lock = lock;
     }
 
-    /** A frame boundary at or before the one wanted. */
+    /** A frame boundary at or before the requested frame. */
     record Place(Segment segment, int offset, int generation) {}
 
-    /** A segment as it is now. */
+    /** A snapshot of a segment's state. */
     record Extent(int end, @Nullable Segment next, boolean dropped, int generation) {}
 
     long firstLsn() {
@@ -44,7 +44,7 @@ final class ReadableLog {
         }
     }
 
-    /** @throws LogTrimmedException if the entry is no longer here */
+    /** @throws LogTrimmedException if the entry has been trimmed */
     Place place(long lsn) {
         lock.lock();
         try {
@@ -66,7 +66,7 @@ final class ReadableLog {
         }
     }
 
-    /** The lowest LSN at which the log was truncated since then. */
+    /** Returns the lowest LSN at which the log has been truncated since the given generation. */
     long lowestCutSince(int generation) {
         lock.lock();
         try {
@@ -76,7 +76,7 @@ final class ReadableLog {
         }
     }
 
-    /** Copies bytes from {@code offset} on that are not on file yet. @return 0, or how many bytes from there on the file has */
+    /** Copies unwritten bytes starting at {@code offset} into the buffer and returns 0. If that offset is already written, copies nothing and returns the number of bytes that the file has from there on. */
     int copyPending(Segment segment, int offset, ByteBuffer into) {
         lock.lock();
         try {
@@ -88,7 +88,11 @@ final class ReadableLog {
         }
     }
 
-    /** See {@link LogImage#parts}. @param behind where the entry behind {@code upTo} begins */
+    /**
+     * See {@link LogImage#parts}.
+     *
+     * @param behind the position at which the entry after {@code upTo} starts
+     */
     List<LogPart> parts(long from, long upTo, Place behind) {
         lock.lock();
         try {

@@ -3,10 +3,10 @@ package io.lynse.storage.log;
 import java.util.List;
 
 /**
- * What was found on disk, and is durable by now.
+ * The result of recovery. All of its entries are durable.
  *
- * @param segments in order, files open; modifiable; empty for a new log
- * @param lastLsn  0 for a new log
- * @param noted    newest durable LSN that the files themselves tell
+ * @param segments a mutable list of the segments in order, with open files. It is empty for a new log.
+ * @param lastLsn the last entry, or 0 for a new log
+ * @param noted the highest durable LSN recorded in the files
  */
 record RecoveredLog(List<Segment> segments, EpochTable epochs, long lastLsn, long noted) {}

@@ -13,10 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Who needs the log, and its trimming by what {@link RetentionPolicy} says. Nothing here outlives a restart: followers are registered again
- * right after the start, before the first checkpoint trims. Safe for use by several threads.
- */
+/** Tracks the claims on the log and trims it according to {@link RetentionPolicy}. This state is not persistent. Followers are registered again at startup, before the first checkpoint trims the log. Thread-safe. */
 public final class Retention {
 
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -25,11 +22,11 @@ public final class Retention {
     private final LogThread thread;
     private final LogEnds ends;
     private final ReentrantLock lock;
-    private final Map<NodeId, Lsn> followers = new HashMap<>(); // the last entry that each has confirmed
+    private final Map<NodeId, Lsn> followers = new HashMap<>(); // The last entry that each follower has acknowledged.
     private final Set<NodeId> leftBehind = new HashSet<>();
     private final Set<LogPin> pins = new HashSet<>();
-    private Lsn needed = Lsn.NONE.next(); // by the checkpoint
-    private Lsn usable = Lsn.NONE.next(); // what comes before cannot be read
+    private Lsn needed = Lsn.NONE.next(); // The first entry that recovery needs.
+    private Lsn usable = Lsn.NONE.next(); // Earlier entries are unreadable.
     private RetentionLimits limits = RetentionLimits.DEFAULT;
 
     Retention(LogImage image, LogThread thread, LogEnds ends, ReentrantLock lock) {
@@ -39,7 +36,7 @@ public final class Retention {
         this.lock = lock;
     }
 
-    /** From now on the log is kept for this follower. Until it confirms anything: all that there is now. Nothing changes when it was registered. */
+    /** Starts retaining the log for a follower. Until its first acknowledgement, the whole current log is retained. Does nothing if the follower is already registered. */
     public void register(NodeId member) {
         lock.lock();
         try {
@@ -50,20 +47,20 @@ public final class Retention {
     }
 
     /**
-     * The follower has everything up to here on disk, in the history of this log.
+     * Records that the follower has durably stored this log's entries up to the given LSN.
      *
-     * @param upTo less than before, if it had to cut its log
+     * @param upTo the acknowledged LSN. It can decrease if the follower truncated its log.
      */
     public void confirmed(NodeId member, Lsn upTo) {
         lock.lock();
         try {
-            followers.computeIfPresent(member, (same, before) -> upTo); // a late word does not bring a forgotten one back
+            followers.computeIfPresent(member, (same, before) -> upTo); // A late acknowledgement must not re-register a removed follower.
         } finally {
             lock.unlock();
         }
     }
 
-    /** The log is kept for this follower no more. */
+    /** Stops retaining the log for a follower. */
     public void forget(NodeId member) {
         lock.lock();
         try {
@@ -75,12 +72,12 @@ public final class Retention {
     }
 
     /**
-     * Keeps the entries from {@code from} on until the pin is closed, or lapses by its age.
+     * Retains the entries from {@code from} on until the pin is closed or expires.
      *
-     * @param owner  who wants them, for people
-     * @param reason what for, for people
-     * @param lapse  closes the pin, and gives up what relies on it; run before any entry goes, by whoever trims
-     * @throws LogTrimmedException if the entry is no longer here
+     * @param owner a human-readable name of the pin's holder
+     * @param reason a human-readable purpose
+     * @param lapse releases whatever depends on the pin and closes it. The trimming thread runs it before deleting any entry.
+     * @throws LogTrimmedException if the entry has already been trimmed
      */
     public LogPin pin(Lsn from, String owner, String reason, Runnable lapse) {
         lock.lock();
@@ -94,7 +91,7 @@ public final class Retention {
         }
     }
 
-    /** What a restart needs from now on, of a log that was not trimmed yet. */
+    /** Sets the first entry that recovery needs, without trimming the log. */
     public void needs(Lsn checkpoint) {
         lock.lock();
         try {
@@ -105,10 +102,9 @@ public final class Retention {
     }
 
     /**
-     * An entry turned out to be unreadable. If no file with a part of it is needed for a restart, it is of use to followers alone, and those can be filled
-     * from files: the log counts from behind it, and lets go of it with the next trim.
+     * Handles a corrupt entry. If recovery needs none of the segments that contain it, only followers could use it, and they can be rebuilt from a snapshot. The usable log then starts after those segments, and the next trim deletes them.
      *
-     * @return false: a restart needs it, or something beside it
+     * @return false if recovery needs the entry or another one in the same segments
      */
     public boolean passOver(Lsn damaged) {
         lock.lock();
@@ -122,7 +118,7 @@ public final class Retention {
         }
     }
 
-    /** The first entry that a follower can have; when there is none, the LSN that the next entry will get. */
+    /** Returns the first entry that can be sent to a follower, or the next LSN if there is none. */
     public Lsn firstUsable() {
         lock.lock();
         try {
@@ -142,11 +138,10 @@ public final class Retention {
     }
 
     /**
-     * Drops the entries that nobody needs any more; whole segments are dropped, so some may stay. Waits for the disk,
-     * but not for room on it.
+     * Deletes the segments that no claim needs. Only whole segments are deleted, so some unneeded entries may remain. Blocks on disk I/O, but works on a full disk.
      *
-     * @param checkpoint the first entry that the files of the last checkpoint lack
-     * @throws RuntimeException if a pin cannot be given up; nothing is dropped then
+     * @param checkpoint the first entry that the last checkpoint does not cover
+     * @throws RuntimeException if an expired pin cannot be released. Nothing is deleted in that case.
      */
     public void trimTo(Lsn checkpoint, RetentionLimits within) {
         Kept kept;
@@ -172,7 +167,7 @@ public final class Retention {
         }
     }
 
-    /** Ends all pins now, for want of space. Their entries go at the next trim. */
+    /** Expires all pins to free disk space. The next trim deletes their entries. */
     public void lapsePins() {
         List<LogPin> all;
         lock.lock();
@@ -184,7 +179,7 @@ public final class Retention {
         all.forEach(this::lapse);
     }
 
-    /** What is kept now, and for whom: by the checkpoint and the limits of the last trim. */
+    /** Returns the retained range and its claims, based on the checkpoint and limits of the last trim. */
     public Kept kept() {
         lock.lock();
         try {
@@ -203,13 +198,13 @@ public final class Retention {
         return RetentionPolicy.decide(new Claim.Checkpoint(needed), claims, image.segmentBytes(), limits);
     }
 
-    /** With the lock. A pin that was taken since, or could not be given up, holds whatever was decided. */
+    /** Returns the first entry to retain. Pins that were added after the decision, or could not be released, still apply. Requires the lock. */
     private long firstKept(Kept kept) {
         return pins.stream().mapToLong(pin -> pin.from().value()).reduce(kept.from().value(), Math::min);
     }
 
     private void lapse(LogPin pin) {
-        LOG.atWarn().addKeyValue("owner", pin.owner()).addKeyValue("reason", pin.reason()).addKeyValue("from", pin.from()).log("pin of the log lapsed");
+        LOG.atWarn().addKeyValue("owner", pin.owner()).addKeyValue("reason", pin.reason()).addKeyValue("from", pin.from()).log("log retention pin expired");
         pin.lapse();
     }
 
@@ -219,7 +214,7 @@ public final class Retention {
             if (!(hold.claim() instanceof Claim.Follower(NodeId member, Lsn from))) continue;
             behind.add(member);
             if (leftBehind.add(member)) {
-                LOG.atWarn().addKeyValue("member", member).addKeyValue("from", from).addKeyValue("bytes", hold.bytes()).log("follower too far behind for the log");
+                LOG.atWarn().addKeyValue("member", member).addKeyValue("from", from).addKeyValue("bytes", hold.bytes()).log("follower is too far behind; no longer retaining the log for it");
             }
         }
         leftBehind.retainAll(behind);

@@ -3,12 +3,10 @@ package io.lynse.storage.log;
 import java.time.Duration;
 
 /**
- * How long the log is kept for others. The defaults are here and nowhere else.
+ * Limits on log retention for followers and pins. Defaults are defined only here.
  *
- * @param followerBytesMax bytes of log, whole segments counted, by which a follower may be behind and still have it kept; one that is farther
- *                         behind is refilled from files. 0: nothing is kept for followers
- * @param pinAgeMax        after so long a pin lapses, so that one that nobody releases does not fill the disk. A copy of a live directory must
- *                         be done by then
+ * @param followerBytesMax the maximum lag, in bytes of whole segments, for which the log is retained. A follower that is further behind is rebuilt from a snapshot. With 0, nothing is retained for followers.
+ * @param pinAgeMax the age at which a pin expires, so that a leaked pin cannot fill the disk. A copy of a live data directory must finish within this time.
  */
 public record RetentionLimits(long followerBytesMax, Duration pinAgeMax) {
 
@@ -19,7 +17,7 @@ public record RetentionLimits(long followerBytesMax, Duration pinAgeMax) {
         if (!pinAgeMax.isPositive()) throw new IllegalArgumentException("pinAgeMax must be positive: " + pinAgeMax);
     }
 
-    /** While the disk is low. */
+    /** Returns the limits to use while disk space is low. */
     public RetentionLimits withoutFollowers() {
         return new RetentionLimits(0, pinAgeMax);
     }

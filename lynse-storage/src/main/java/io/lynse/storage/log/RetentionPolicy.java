@@ -7,12 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Decides which entries the log keeps, and for whom. Pure.
+ * A pure function that decides which entries the log retains.
  * <ul>
- *   <li>What the checkpoint lacks is kept, whatever it costs: without it a restart would lose acknowledged writes.
- *   <li>What a follower lacks is kept for it while it can be of use and is at most {@link RetentionLimits#followerBytesMax}. Behind that a
- *       copy of the files is cheaper than the log, and one dead follower must not fill the disk of all others.
- *   <li>What is pinned is kept until the pin is {@link RetentionLimits#pinAgeMax} old.
+ * <li>Entries after the checkpoint are always retained, because a restart would otherwise lose acknowledged writes.
+ * <li>Entries that a follower needs are retained if the log still has all of them and they take at most {@link RetentionLimits#followerBytesMax}. Beyond that, a snapshot is cheaper than the log, and one dead follower must not fill the disks of the other members.
+ * <li>Pinned entries are retained until the pin reaches {@link RetentionLimits#pinAgeMax}.
  * </ul>
  */
 final class RetentionPolicy {
@@ -20,17 +19,17 @@ final class RetentionPolicy {
     private RetentionPolicy() {}
 
     /**
-     * A segment of the log.
+     * The size of one log segment.
      *
-     * @param first the first entry that begins in it, or will
-     * @param bytes of its file
+     * @param first the first entry that starts, or will start, in the segment
+     * @param bytes the file size
      */
     record SegmentBytes(Lsn first, long bytes) {}
 
     /**
-     * @param needed what the last checkpoint lacks, which always counts
-     * @param others in any order
-     * @param log    oldest first, at least one
+     * @param needed the checkpoint's claim, which is always honored
+     * @param others the other claims, in any order
+     * @param log the segments, oldest first. There must be at least one.
      */
     static Kept decide(Claim.Checkpoint needed, List<Claim> others, List<SegmentBytes> log, RetentionLimits limits) {
         var holds = new ArrayList<Hold>();
@@ -38,10 +37,10 @@ final class RetentionPolicy {
         holds.add(new Hold(needed, bytesFrom(needed.from(), log)));
         for (Claim claim : others) {
             var hold = new Hold(claim, bytesFrom(claim.from(), log));
-            boolean free = claim.from().compareTo(needed.from()) >= 0; // kept anyway
+            boolean free = claim.from().compareTo(needed.from()) >= 0; // Retained for the checkpoint anyway.
             (free || counts(hold, log.getFirst().first(), limits) ? holds : lapsed).add(hold);
         }
-        holds.sort(Comparator.comparing(hold -> hold.claim().from())); // stable: what the checkpoint needs, too, is said to be its
+        holds.sort(Comparator.comparing(hold -> hold.claim().from())); // The sort is stable, so the checkpoint's claim comes first in a tie.
         long bytes = log.stream().mapToLong(SegmentBytes::bytes).sum();
         return new Kept(bytes, holds.getFirst().claim().from(), holds, lapsed);
     }
@@ -49,13 +48,13 @@ final class RetentionPolicy {
     private static boolean counts(Hold hold, Lsn first, RetentionLimits limits) {
         return switch (hold.claim()) {
             case Claim.Checkpoint _ -> true;
-            // One whose next entry is gone needs files, and no log from before them.
+            // A follower whose next entry is already trimmed needs a snapshot, so older entries are useless to it.
             case Claim.Follower follower -> follower.from().compareTo(first) >= 0 && hold.bytes() <= limits.followerBytesMax();
             case Claim.Pin pin -> pin.age().compareTo(limits.pinAgeMax()) <= 0;
         };
     }
 
-    /** Of the segment in which the entry begins and of those behind it. */
+    /** Returns the total size of the segment in which the entry starts and all later segments. */
     private static long bytesFrom(Lsn lsn, List<SegmentBytes> log) {
         long bytes = 0;
         for (SegmentBytes segment : log.reversed()) {

@@ -3,22 +3,19 @@ package io.lynse.storage.log;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One segment file and what the log knows of it. Guarded by the log's lock, but for {@link #file}, which belongs to the log's thread.
- * A sparse index (the first frame of one entry about every {@value #INDEX_STEP} bytes) leads to an entry.
- */
+/** One segment file and its in-memory state. Guarded by the log's lock, except for {@link #file}, which only the log thread uses. A sparse index locates entries. It stores the offset of one entry about every {@value #INDEX_STEP} bytes. */
 final class Segment {
 
     private static final int INDEX_STEP = 64 << 10;
 
     final SegmentHeader header;
-    /** Open for the log's thread; null until the file has been made. */
+    /** The log thread's file handle, or null until the file has been created. */
     LogDisk.@Nullable File file;
-    /** Offset behind the last frame. */
+    /** The offset after the last frame. */
     private int end = SegmentHeader.BYTES;
-    /** Offset up to which the file has the frames; the rest is still in memory. */
+    /** The offset up to which frames have been written. Later frames are still in memory. */
     private int written = SegmentHeader.BYTES;
-    /** The file was deleted or belongs to another segment by now. */
+    /** Whether the file has been deleted or recycled for another segment. */
     private boolean dropped;
 
     private long[] indexLsns = new long[8];
@@ -49,7 +46,7 @@ final class Segment {
         return header.capacity() - end >= space;
     }
 
-    /** Counts a frame that now stands at the end. */
+    /** Records a frame that was appended. */
     void add(Frame frame) {
         boolean first = frame.index() == 0 && !frame.isMark();
         if (first && (indexed == 0 || end - indexOffsets[indexed - 1] >= INDEX_STEP)) {
@@ -67,14 +64,14 @@ final class Segment {
         written = offset;
     }
 
-    /** Forgets the frames from {@code offset} on. */
+    /** Removes the frames from {@code offset} on. */
     void cut(int offset) {
         end = offset;
         written = Math.min(written, offset);
         while (indexed > 0 && indexOffsets[indexed - 1] >= offset) indexed--;
     }
 
-    /** A frame boundary at or before the first frame of an entry that begins in this segment. */
+    /** Returns a frame boundary at or before the start of an entry that starts in this segment. */
     int offsetBefore(long lsn) {
         int found = Arrays.binarySearch(indexLsns, 0, indexed, lsn);
         int at = found >= 0 ? found : -found - 2;

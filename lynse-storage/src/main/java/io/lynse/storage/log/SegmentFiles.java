@@ -7,10 +7,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes, reuses and deletes segment files. A file is filled with zeros and forced before it is used, so that a later force has
- * no length or block map to write (2 to 4 times faster, NOTES 4); the next file is filled in the background. A segment that
- * was trimmed becomes the next one as it is: its old frames carry another segment id.
- * <p>Names: {@code 0000000001.wal} a segment, {@code spare} one to come, {@code *.tmp} one being filled, which a crash leaves behind.
+ * Creates, recycles and deletes segment files. A file is zero-filled and fsynced before use, so that later fsyncs need not write its length or block map, which makes them 2 to 4 times faster. The next file is preallocated in the background. A trimmed segment is recycled without zeroing, because its old frames carry a different segment id.
+ *
+ * <p>A segment is named like {@code 0000000001.wal}, and the preallocated file is {@code spare}. A {@code *.tmp} file is being zero-filled or was left by a crash.
  */
 final class SegmentFiles {
 
@@ -23,12 +22,12 @@ final class SegmentFiles {
     private final LogDisk disk;
     private final int capacityMax;
     private final Executor background;
-    private boolean filling; // a file is being written in the background, right now
+    private boolean filling; // Whether a background preallocation is running.
     private boolean closed;
 
     private enum Spare { NONE, FILLING, READY }
 
-    private Spare spare = Spare.NONE; // guarded by this
+    private Spare spare = Spare.NONE; // Guarded by this.
 
     SegmentFiles(LogDisk disk, int capacityMax, Executor background) {
         this.disk = disk;
@@ -40,7 +39,7 @@ final class SegmentFiles {
         return "%010d%s".formatted(sequence, SUFFIX);
     }
 
-    /** Sequence numbers of the segments on disk, ascending. What a crash left half made is deleted. */
+    /** Deletes incomplete files left by a crash, and returns the sequence numbers of the segments in ascending order. */
     List<Long> recover() throws IOException {
         List<String> names = disk.list();
         for (String name : names) {
@@ -61,12 +60,12 @@ final class SegmentFiles {
                 .toList();
     }
 
-    /** Bytes of the segment after one of {@code previous} bytes (0: the first): small at first, so that a small node stays small. */
+    /** Returns the size of the segment after one of {@code previous} bytes, or of the first segment if that is 0. Segments start small, so that a small node uses little disk space. */
     int capacityAfter(int previous) {
         return (int) Math.min(capacityMax, previous == 0 ? FIRST_CAPACITY : 4L * previous);
     }
 
-    /** Makes the file of a segment and leaves it open. */
+    /** Creates the file of a segment and leaves it open. */
     void make(Segment segment) throws IOException {
         SegmentHeader header = segment.header;
         boolean reuse;
@@ -82,11 +81,11 @@ final class SegmentFiles {
         segment.file = file;
     }
 
-    /** Closes and removes the file of a segment that is no longer part of the log; keeps one such file for reuse. */
+    /** Closes and deletes the file of a dropped segment. One such file is kept for recycling. */
     void remove(Segment segment) throws IOException {
         LogDisk.File file = segment.file;
         segment.file = null;
-        if (file == null) return; // it was never made
+        if (file == null) return; // The file was never created.
         file.close();
         boolean keep;
         synchronized (this) {
@@ -94,11 +93,11 @@ final class SegmentFiles {
         }
         if (keep) disk.rename(segment.header.fileName(), SPARE);
         else disk.delete(segment.header.fileName());
-        disk.forceDirectory(); // before the next: segments must go in order, or a crash would leave a gap
+        disk.forceDirectory(); // Sync each deletion, because a crash could leave a gap if they were reordered.
         if (keep) setSpare(Spare.READY);
     }
 
-    /** Sees to it that a file is ready by the time the segment that now begins to fill is full. */
+    /** Starts preallocating the next file, so that it is ready when the current segment is full. */
     void prepareNext(int capacity) {
         if (capacityAfter(capacity) != capacityMax) return;
         synchronized (this) {
@@ -119,7 +118,7 @@ final class SegmentFiles {
             disk.rename(FILLING, SPARE);
             result = Spare.READY;
         } catch (IOException tooEarly) {
-            // Only an advance: if the disk is full or broken, the log's thread finds out when it needs the file, and reports it.
+            // Preallocation is optional. If the disk is full or broken, the log thread reports that when it needs the file.
         } finally {
             ended(result);
         }
@@ -135,7 +134,7 @@ final class SegmentFiles {
         notifyAll();
     }
 
-    /** Fills no more, and waits for a file that is being filled: after a close the directory may be another process's. */
+    /** Stops preallocating and waits for a running preallocation, because another process may own the directory after close. */
     synchronized void close() {
         closed = true;
         boolean interrupted = false;
@@ -160,7 +159,7 @@ final class SegmentFiles {
         } finally {
             if (file != null) {
                 file.close();
-                discard(name); // a half made file would only take the room that is missing
+                discard(name); // An incomplete file would only waste disk space.
             }
         }
     }
@@ -169,7 +168,7 @@ final class SegmentFiles {
         try {
             disk.delete(name);
         } catch (IOException stays) {
-            // The next attempt overwrites it, the next start deletes it.
+            // The next attempt overwrites the file, or the next startup deletes it.
         }
     }
 

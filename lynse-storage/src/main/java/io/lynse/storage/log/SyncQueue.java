@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/** Those who wait for entries to become durable, lowest LSN first. Guarded by the log's lock; futures are completed outside it. */
+/** The callers that wait for entries to become durable, ordered by LSN. Guarded by the log's lock. Futures are completed outside the lock. */
 final class SyncQueue {
 
     record Waiter(long lsn, CompletableFuture<Lsn> future) {}
@@ -24,14 +24,14 @@ final class SyncQueue {
         return waiters.isEmpty();
     }
 
-    /** Takes out those that wait for {@code lsn} or less. */
+    /** Removes and returns the waiters for {@code lsn} or lower. */
     List<Waiter> takeUpTo(long lsn) {
         var taken = new ArrayList<Waiter>();
         while (!waiters.isEmpty() && waiters.peek().lsn() <= lsn) taken.add(waiters.remove());
         return taken;
     }
 
-    /** Takes out those that wait for {@code lsn} or more. */
+    /** Removes and returns the waiters for {@code lsn} or higher. */
     List<Waiter> takeFrom(long lsn) {
         List<Waiter> taken = waiters.stream().filter(waiter -> waiter.lsn() >= lsn).toList();
         waiters.removeIf(waiter -> waiter.lsn() >= lsn);

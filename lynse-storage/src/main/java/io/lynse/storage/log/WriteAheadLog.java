@@ -16,27 +16,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * The write-ahead log of one node. Safe for use by several threads, virtual ones included.
+ * The write-ahead log of one node. Thread-safe, including for virtual threads.
  *
- * <h2>How it works</h2>
- * {@link #append} gives the entry its LSN and encodes it as {@link Frame}s in memory, under one lock. A single thread of the
- * log's own ({@link LogThread}) does all I/O: when somebody waits for {@link #sync}, or enough bytes wait, it takes all frames there
- * are, writes them with one call per segment, forces the file once, and completes everyone whose entry is covered. What is
- * appended meanwhile is the next group. So the more writers, the larger the groups, and nobody ever waits for more than
- * two forces. I/O is never done on the caller's thread because interrupting a thread closes the {@code FileChannel} under it.
+ * <h2>Design</h2>
+ * {@link #append} assigns the LSN and encodes the entry as {@link Frame}s in memory, under one lock. A dedicated {@link LogThread} performs all writes. When a caller waits in {@link #sync} or enough bytes are pending, the thread takes all pending frames, writes them with one call per segment, fsyncs once, and completes every waiter that is covered. Entries appended in the meantime form the next group. More writers therefore produce larger groups, and no caller waits for more than two fsyncs. Callers never write on their own thread, because interrupting a thread closes the {@code FileChannel} that it is using.
  *
- * <h2>Promises</h2>
+ * <h2>Guarantees</h2>
  * <ul>
- *   <li>What {@code sync} confirmed is there after any crash, bit for bit, or {@link #open} fails with {@link LogDamagedException}.
- *   <li>Of what it did not confirm, at most a prefix is there, never a part of an entry and nothing from behind a gap.
- *   <li>After a failed write or force nothing is retried: the disk's state is unknown, so the log stops for good. A full disk alone is
- *       waited for, see {@link GroupWriter}.
+ * <li>An entry that {@code sync} has confirmed survives any crash unchanged, or {@link #open} fails with {@link LogDamagedException}.
+ * <li>Of the unconfirmed entries, at most a prefix survives. Recovery never returns a partial entry or an entry after a gap.
+ * <li>A failed write or fsync is not retried. The state of the disk is unknown, so the log stops permanently. The only exception is a write to a full disk (see {@link GroupWriter}).
  * </ul>
- * Files: {@link SegmentHeader} (format), {@link Frame} (format), {@link SegmentFiles} (names), {@link CutIntent}. How a torn tail is
- * told from damage: {@link LogRecovery}.
+ * {@link SegmentHeader}, {@link Frame} and {@link CutIntent} describe the file formats, and {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is distinguished from corruption.
  *
  * <h2>Costs</h2>
- * 64 bytes per entry up to 1 MiB, one memory copy and one CRC32C pass per byte, one write and one force per group.
+ * Each frame of up to 1 MiB has 64 bytes of overhead. Each byte is copied once and checksummed once with CRC32C. Each group needs one write and one fsync.
  */
 public final class WriteAheadLog implements AutoCloseable {
 
@@ -60,19 +54,20 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Opens the log, or creates an empty one. A torn tail is cut.
+     * Opens the log, or creates an empty one. A torn tail is truncated.
      *
-     * @param directory made when missing; holds nothing but the log, and is locked by the caller
-     * @throws LogDamagedException if entries that were durable cannot be read; names file, offset and LSN
-     * @throws UncheckedIOException if the disk refuses
+     * @param directory the log directory, which is created if necessary. It must contain only the log, and the caller must have locked it.
+     * @throws LogDamagedException if durable entries cannot be read. It names the file, offset and LSN.
+     * @throws UncheckedIOException on an I/O error
      */
     public static WriteAheadLog open(Path directory, LogSettings settings) {
         return open(directory, settings, Lsn.NONE.next());
     }
 
     /**
-     * As above.
-     * @param needed entries before this one are of no use to the caller: where they are damaged, their files go, and all before them
+     * Opens the log, tolerating corruption in entries that are no longer needed.
+     *
+     * @param needed the first entry that the caller needs. A corrupt segment before it is deleted, along with all earlier segments.
      */
     public static WriteAheadLog open(Path directory, LogSettings settings, Lsn needed) {
         try {
@@ -84,12 +79,12 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Makes a log of the copy of one, taken while it was written to: it keeps the entries from {@code from} on up to the first gap.
+     * Repairs a copy that was taken while the log was being written. It keeps the entries from {@code from} up to the first gap.
      *
-     * @param from first entry that is needed
-     * @param upTo last entry that must be there
-     * @return the last entry
-     * @throws LogDamagedException if an entry between them cannot be read
+     * @param from the first required entry
+     * @param upTo the last required entry
+     * @return the last entry of the repaired log
+     * @throws LogDamagedException if a required entry cannot be read
      */
     public static Lsn mendCopy(Path directory, LogSettings settings, Lsn from, Lsn upTo) {
         try {
@@ -101,8 +96,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Makes a log of {@linkplain #parts the beginnings of segments}: each file gets its whole length, in zeros, durably.
-     * @throws LogDamagedException if one is none
+     * Turns {@linkplain #parts segment prefixes} into a valid log by durably padding each file with zeros to its full length.
+     *
+     * @throws LogDamagedException if a file is not a valid segment prefix
      */
     public static void completeCopy(Path directory) {
         try {
@@ -114,14 +110,14 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * @param background  fills files ahead
-     * @param segmentIds random numbers
+     * @param background preallocates segment files
+     * @param segmentIds a source of random segment ids
      */
     static WriteAheadLog open(LogDisk disk, LogSettings settings, Executor background, LongSupplier segmentIds) throws IOException {
         return open(disk, settings, background, segmentIds, Lsn.NONE.next());
     }
 
-    /** @param needed as above */
+    /** @param needed the first entry that must be intact */
     static WriteAheadLog open(LogDisk disk, LogSettings settings, Executor background, LongSupplier segmentIds, Lsn needed) throws IOException {
         var files = new SegmentFiles(disk, settings.segmentBytes(), background);
         var image = new LogImage(LogRecovery.run(disk, files, needed), settings, files, segmentIds);
@@ -133,14 +129,13 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Takes the next LSN for an entry. Its bytes are copied: the caller may reuse the buffer, whose position stays as it was.
-     * The entry is readable at once, and durable when {@link #sync} says so. Waits while too many bytes wait for the disk.
+     * Appends an entry and returns its LSN. The payload is copied without changing its position, so the caller may reuse the buffer. The entry is readable immediately, and is durable when {@link #sync} completes. Blocks while too many bytes are waiting to be written.
      *
-     * @param epoch   at least that of the last entry
-     * @param type    at least 1
-     * @param version 0 to 65535
-     * @param payload position to limit, may be empty
-     * @throws LogFailedException if a write or fsync has failed before
+     * @param epoch the epoch, which must not be lower than that of the last entry
+     * @param type the entry type, at least 1
+     * @param version the payload format version, from 0 to 65535
+     * @param payload the bytes from position to limit, which may be empty
+     * @throws LogFailedException if an earlier write or fsync has failed
      * @throws IllegalStateException if the log is closed
      */
     public Lsn append(Epoch epoch, int type, int version, ByteBuffer payload) {
@@ -150,21 +145,22 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Begins an entry that arrives in parts. Nobody else can append until it is complete or given up.
+     * Starts an entry that arrives in parts. Other appends block until it is completed or aborted.
      *
-     * @param payloadBytes of the whole entry
+     * @param payloadBytes the size of the whole payload
      */
     public EntryAppender begin(Epoch epoch, int type, int version, long payloadBytes) {
         return appending.begin(epoch, type, version, payloadBytes);
     }
 
     /**
-     * Completes with the durable LSN when everything up to {@code upTo} is on disk. Futures complete in LSN order on the log's
-     * own thread, so what depends on one directly is ordered too but holds up the next group: hand long work over, and
-     * never wait for the log in it. If the log fails, or has failed since the append, the future fails with
-     * {@link LogFailedException}: the entry may be on disk, so nobody can be told that it was not appended.
+     * Returns a future that completes with the durable LSN when all entries up to {@code upTo} are durable.
      *
-     * @param upTo at most {@link #lastLsn}
+     * <p>Futures complete in LSN order on the log thread. Dependent actions therefore run in order, but they delay the next group commit. They should hand off long work and must never wait for the log.
+     *
+     * <p>If the log fails at any time after the append, the future fails with {@link LogFailedException}. The entry may still be on disk, so the caller must treat its outcome as unknown.
+     *
+     * @param upTo an LSN no higher than {@link #lastLsn}
      */
     public CompletableFuture<Lsn> sync(Lsn upTo) {
         lock.lock();
@@ -177,7 +173,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Has everything appended so far made durable soon, as {@link #sync} does, for those who hear of it as listeners. */
+    /** Requests an fsync of all appended entries, like {@link #sync}, but reports completion only to the listeners. */
     public void requestSync() {
         lock.lock();
         try {
@@ -187,12 +183,12 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** From now on the listener is told of every force, and of the log's end by failure. */
+    /** Registers a listener for every later fsync and for a failure of the log. */
     public void listen(DurabilityListener listener) {
         thread.listen(listener);
     }
 
-    /** Epoch of the last entry; {@link Epoch#NONE} before the first. */
+    /** Returns the epoch of the last entry, or {@link Epoch#NONE} if there is none. */
     public Epoch lastEpoch() {
         lock.lock();
         try {
@@ -202,63 +198,58 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** LSN of the first entry still here; when there is none, the LSN that the next entry will get. */
+    /** Returns the LSN of the first retained entry, or the next LSN if the log is empty. */
     public Lsn firstLsn() {
         return locked(image::firstLsn);
     }
 
-    /** LSN of the last entry appended, durable or not; {@link Lsn#NONE} before the first. */
+    /** Returns the LSN of the last appended entry, durable or not, or {@link Lsn#NONE} if there is none. */
     public Lsn lastLsn() {
         return locked(image::lastLsn);
     }
 
-    /** Everything up to here survives a power cut. */
+    /** Returns the LSN up to which all entries are durable. */
     public Lsn durableLsn() {
         return locked(image::durable);
     }
 
     /**
-     * A reader that stands before {@code from}.
+     * Opens a reader whose first entry is {@code from}.
      *
-     * @param from at least 1, at most one above {@link #lastLsn}
-     * @throws LogTrimmedException if the entry is no longer here
+     * @param from an LSN from 1 to one above {@link #lastLsn}
+     * @throws LogTrimmedException if the entry has been trimmed
      */
     public LogReader read(Lsn from) {
-        if (from.value() < 1) throw new IllegalArgumentException("the first entry is 1");
+        if (from.value() < 1) throw new IllegalArgumentException("the LSN to read from must be at least 1");
         return new LogReader(readable, from.value());
     }
 
     /**
-     * Removes the entries from {@code lsn} on, durably when it returns. Syncs that wait for one of them fail. A crash meanwhile leaves
-     * the entries as they were or removes them at the next start.
+     * Durably removes the entries from {@code lsn} on. Pending syncs for those entries fail. After a crash during the call, either all of them remain or the next startup removes them.
      *
-     * @param lsn from {@link #firstLsn} to one above {@link #lastLsn} (which removes nothing)
+     * @param lsn an LSN from {@link #firstLsn} to one above {@link #lastLsn}, which removes nothing
      */
     public void truncateFrom(Lsn lsn) {
         appending.between(() -> {
             if (lsn.value() < image.firstLsn() || lsn.value() > image.lastLsn() + 1) {
                 throw new IllegalArgumentException(
-                        "cannot truncate from " + lsn + ": the log has " + image.firstLsn() + " to " + image.lastLsn());
+                        "cannot truncate from " + lsn + ": the log contains entries " + image.firstLsn() + " to " + image.lastLsn());
             }
             if (lsn.value() <= image.lastLsn()) thread.run(() -> ends.cutFrom(lsn.value()));
         });
     }
 
-    /**
-     * Empties the log, durably when it returns: the next entry follows {@code last}, which is of {@code epoch}. For a copy that was
-     * refilled from files. A crash meanwhile leaves the log as it was or empties it at the next start.
-     */
+    /** Durably empties the log, so that it continues after entry {@code last} of epoch {@code epoch}. Used after a rebuild from a snapshot. After a crash during the call, either the log is unchanged or the next startup empties it. */
     public void restartAfter(Lsn last, Epoch epoch) {
         appending.between(() -> thread.run(() -> ends.restartAfter(last.value(), epoch.value())));
     }
 
     /**
-     * The files that have these entries, as far as they have them: what a log is made of elsewhere ({@link #completeCopy}). They stay as
-     * they are while somebody keeps the entries ({@link Retention#pin}).
+     * Returns the segment prefixes that contain a range of entries. {@link #completeCopy} turns them into a log on another node. They are immutable while the entries are pinned with {@link Retention#pin}.
      *
-     * @param from at most one above {@code upTo}
-     * @param upTo committed, so it is never cut, and durable
-     * @throws LogTrimmedException if they are no longer here
+     * @param from the first entry, at most one above {@code upTo}
+     * @param upTo the last entry. It must be durable and committed, so that it is never truncated.
+     * @throws LogTrimmedException if the entries have been trimmed
      */
     public List<LogPart> parts(Lsn from, Lsn upTo) {
         try (var reader = new LogReader(readable, upTo.value() + 1)) {
@@ -268,12 +259,12 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Who needs the log, and its trimming. */
+    /** Returns the object that tracks retention claims and trims the log. */
     public Retention retention() {
         return retention;
     }
 
-    /** The epochs of the entries in this log and of the one before the first, with the LSN at which each ends; ascending. */
+    /** Returns the last LSN of each epoch in ascending order. It covers the retained entries and the entry just before them. */
     public List<EpochEnd> epochs() {
         lock.lock();
         try {
@@ -283,17 +274,17 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Whether the disk is full, and what was appended waits for room. It goes on by itself. */
+    /** Returns whether writes are stalled because the disk is full. They resume automatically when space is freed. */
     public boolean isStalled() {
         return thread.isStalled();
     }
 
-    /** For how long the disk has kept the log waiting by now, for a force or for room; zero: it does not. */
+    /** Returns how long the current disk operation has been running, including any wait for free space, or zero if there is none. */
     public Duration diskSilence() {
         return thread.diskSilence();
     }
 
-    /** Before a close: a full disk is an end and no reason to wait any more. */
+    /** Makes a full disk fail the log instead of stalling it. Call before closing. */
     public void waitForRoomNoLonger() {
         lock.lock();
         try {
@@ -303,13 +294,13 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Makes everything appended durable and closes the files. Entries that were begun and are not complete are lost. */
+    /** Makes all appended entries durable and closes the files. Incomplete entries are discarded. */
     @Override
     public void close() {
         thread.close();
     }
 
-    /** Writes down now how far the log is durable, instead of after a while. */
+    /** Records the durable LSN on disk immediately, instead of after the idle delay. */
     void mark() {
         appending.between(() -> thread.run(thread::flushWithMark));
     }

@@ -1,4 +1,4 @@
-/** The write-ahead log: append, sync, read and trim by LSN. Knows (type, version, bytes) and nothing of vectors. */
+/** The write-ahead log: append, sync, read and trim by LSN. Entries are opaque (type, version, bytes) tuples. */
 @NullMarked
 package io.lynse.storage.log;
 

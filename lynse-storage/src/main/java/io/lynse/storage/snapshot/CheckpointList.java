@@ -6,24 +6,24 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * A checkpoint as its files. They hold the state behind an entry, and the log goes on with the next.
+ * The files of a checkpoint. They contain the state after one log entry, and the log continues with the next entry.
  *
- * @param lsn   the last entry that is in it
- * @param files a file is named by its place here
+ * @param lsn the last entry that the checkpoint includes
+ * @param files the files. Transfers identify a file by its index in this list.
  */
 public record CheckpointList(Lsn lsn, List<CheckpointFile> files) {
 
-    /** Of a node that has nothing yet. */
+    /** The manifest of an empty node. */
     public static final CheckpointList NOTHING = new CheckpointList(Lsn.NONE, List.of(new CheckpointFile(CheckpointFile.CATALOG, 0, 0, 0)));
 
-    /** @throws IllegalArgumentException if a file is twice in it, or there is no catalog */
+    /** @throws IllegalArgumentException if a file is listed twice or the catalog is missing */
     public CheckpointList {
         files = List.copyOf(files);
         var paths = new HashSet<String>();
         for (CheckpointFile file : files) {
-            if (!paths.add(file.path())) throw new IllegalArgumentException(file.path() + " is twice in the checkpoint");
+            if (!paths.add(file.path())) throw new IllegalArgumentException(file.path() + " is listed twice in the checkpoint manifest");
         }
-        if (!paths.contains(CheckpointFile.CATALOG)) throw new IllegalArgumentException("a checkpoint has a catalog");
+        if (!paths.contains(CheckpointFile.CATALOG)) throw new IllegalArgumentException("the checkpoint manifest has no catalog file");
     }
 
     public long bytes() {

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node will hold with the files that it fetched.
+ * The state that a node will have after it installs a fetched snapshot.
  *
- * @param firstLsn the first entry that the log has, or will have
- * @param epochs   of its entries and of the one before them, ascending: it ends with what is applied
- * @param applied  everything up to here is applied, and so was committed
- * @param writes   write ids whose results are remembered, oldest first, with the entry of each
+ * @param firstLsn the first entry that the log contains or will contain
+ * @param epochs the epoch ends of the log's entries and of the entry before them, in ascending order. The last one ends at {@code applied}.
+ * @param applied the LSN up to which all entries are applied, and therefore committed
+ * @param writes the write ids in the deduplication table with their LSNs, oldest first
  */
 public record CopyContents(Lsn firstLsn, List<EpochEnd> epochs, Lsn applied, Map<WriteId, Lsn> writes) {}

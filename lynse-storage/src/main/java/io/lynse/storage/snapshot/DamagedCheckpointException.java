@@ -2,7 +2,7 @@ package io.lynse.storage.snapshot;
 
 import org.jspecify.annotations.Nullable;
 
-/** A checkpoint that was fetched is not one from which an engine opens. Nothing of it may be kept: it came as the giver has it. */
+/** Thrown when an engine cannot be opened from a fetched snapshot. The files match those on the snapshot source, so all of them must be discarded. */
 public final class DamagedCheckpointException extends RuntimeException {
     public DamagedCheckpointException(String reason, @Nullable Throwable cause) {
         super(reason, cause);

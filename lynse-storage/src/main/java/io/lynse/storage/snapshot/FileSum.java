@@ -4,13 +4,13 @@ import io.lynse.storage.dataset.CheckpointFile;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
-/** Sums up a {@link CheckpointFile} as its bytes come, in order. */
+/** Computes the checksum of a {@link CheckpointFile} incrementally, as its bytes arrive in order. */
 final class FileSum {
 
     private final CheckpointFile file;
     private final CRC32 crc = new CRC32();
     private long bytes;
-    private long tail; // what stands behind the summed bytes, big-endian
+    private long tail; // The bytes after the checksummed prefix, big-endian.
 
     FileSum(CheckpointFile file) {
         this.file = file;
@@ -20,7 +20,7 @@ final class FileSum {
         return bytes;
     }
 
-    /** @param more position to limit, which stay as they are */
+    /** Adds the remaining bytes of the buffer without changing its position. */
     void add(ByteBuffer more) {
         ByteBuffer part = more.duplicate();
         int summed = (int) Math.clamp(file.summedBytes() - bytes, 0, part.remaining());
@@ -29,7 +29,7 @@ final class FileSum {
         bytes += part.remaining();
     }
 
-    /** Whether all bytes came, and are what the giver's list says. */
+    /** Returns whether the file is complete and matches the checksum in the manifest. */
     boolean fits() {
         boolean tailFits = file.bytes() - file.summedBytes() != Long.BYTES || tail == Integer.toUnsignedLong(file.crc32());
         return bytes == file.bytes() && (int) crc.getValue() == file.crc32() && tailFits;

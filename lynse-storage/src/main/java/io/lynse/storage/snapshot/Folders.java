@@ -8,12 +8,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Whole trees of files. */
+/** Recursive operations on directories. */
 final class Folders {
 
     private Folders() {}
 
-    /** Everything below, what holds others first; nothing if there is no such folder. */
+    /** Lists all descendants, parents before children. Returns an empty list if the directory does not exist. */
     static List<Path> below(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) return List.of();
         try (Stream<Path> all = Files.walk(folder)) {
@@ -21,14 +21,14 @@ final class Folders {
         }
     }
 
-    /** Removes a folder with everything in it, or a file, or nothing. */
+    /** Deletes a file, or a directory with its contents. Does nothing if the path does not exist. */
     static void delete(Path folder) throws IOException {
         if (!Files.exists(folder)) return;
         for (Path path : below(folder).reversed()) Files.deleteIfExists(path);
         Files.deleteIfExists(folder);
     }
 
-    /** Makes the names in a folder and in those below it durable; what is in the files is not looked after. */
+    /** Fsyncs a directory and all its subdirectories. File contents are not synced. */
     static void forceNames(Path folder) throws IOException {
         List<Path> folders = below(folder).stream().filter(Files::isDirectory).sorted(Comparator.comparing(Path::getNameCount).reversed()).toList();
         for (Path each : folders) AtomicFile.forceDirectory(each);

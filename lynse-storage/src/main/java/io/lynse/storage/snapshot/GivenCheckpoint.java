@@ -27,11 +27,9 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint of a live engine that another node copies piece by piece: its files stay as they are, and the log stays from there on, until
- * it is closed, or lapses by its age or for want of space. Safe for use by several threads.
+ * A checkpoint of a running engine that another node copies in chunks. Its files and the log after it are retained until the lease is closed, reaches its maximum age, or is revoked to free disk space. Thread-safe.
  *
- * <p>The files are the catalog, which is made for this and lies in memory; those of each collection's commit; and the beginnings of the log
- * segments that have what the catalog holds and a collection's files lack. A first segment has older entries, too: at most its size.
+ * <p>The snapshot consists of a catalog that is generated in memory, the files of each collection's commit, and the log segment prefixes with the entries that the catalog includes but some collection's files do not. The first segment can also contain older entries, up to its own size.
  */
 public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
 
@@ -44,7 +42,7 @@ public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
     private @Nullable CheckpointList list;
     private volatile @Nullable String lost;
 
-    /** @param closed told when it is kept no longer */
+    /** @param closed called when the lease ends */
     GivenCheckpoint(DataDirectory directory, HeldCheckpoint held, Consumer<GivenCheckpoint> closed) {
         this.directory = directory.path();
         this.held = held;
@@ -52,7 +50,7 @@ public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
         catalog = CatalogFile.bytes(held.image(), held::folded, Lsn.NONE, _ -> 0L);
     }
 
-    /** Reads the log's part, and the end of each other file. */
+    /** Builds the manifest. Reads the log prefixes in full, and the footer of every other file. */
     void list(WriteAheadLog wal) {
         var files = new ArrayList<CheckpointFile>();
         files.add(new CheckpointFile(CheckpointFile.CATALOG, catalog.length, catalog.length, crc(ByteBuffer.wrap(catalog))));
@@ -65,41 +63,40 @@ public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
                 files.addAll(commit.getValue().files(DirectoryLayout.COLLECTIONS + "/" + commit.getKey() + "/"));
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read the files of a checkpoint: " + failure.getMessage(), failure);
+            throw new UncheckedIOException("cannot read the snapshot files: " + failure.getMessage(), failure);
         }
         list = new CheckpointList(held.lsn(), files);
     }
 
-    /** The same as long as this is open. */
+    /** Returns the manifest, which never changes. */
     public CheckpointList list() {
         CheckpointList made = list;
-        if (made == null) throw new IllegalStateException("its files are not looked at yet");
+        if (made == null) throw new IllegalStateException("the snapshot manifest has not been built yet");
         return made;
     }
 
-    /** The state behind this entry. */
+    /** Returns the last entry that the snapshot includes. */
     public Lsn lsn() {
         return held.lsn();
     }
 
-    /** Whether it is kept no longer. */
+    /** Returns whether the lease has ended. */
     public boolean isLost() {
         return lost != null;
     }
 
     /**
-     * Reads until the buffer is full or the file ends.
+     * Reads from a file until the buffer is full or the file ends.
      *
-     * @param file   its place in the {@link #list}
-     * @param offset at most the file's length
-     * @throws LynseException NotFound: the checkpoint is kept no longer, and what was read is not to be used; InvalidArgument: there is no such
-     *                        file or byte; Internal: the disk refuses
+     * @param file the file's index in the {@link #list}
+     * @param offset the start offset, at most the file's length
+     * @throws LynseException NotFound if the lease has ended, in which case the data must be discarded. InvalidArgument if the file or offset is out of range. Internal on an I/O error.
      */
     public void read(int file, long offset, ByteBuffer into) {
         List<CheckpointFile> files = list().files();
-        if (file < 0 || file >= files.size()) throw new LynseException(LynseError.invalid("file", "the checkpoint has " + files.size() + " files"));
+        if (file < 0 || file >= files.size()) throw new LynseException(LynseError.invalid("file", "file index out of range: the snapshot has " + files.size() + " files"));
         CheckpointFile wanted = files.get(file);
-        if (offset < 0 || offset > wanted.bytes()) throw new LynseException(LynseError.invalid("offset", "the file has " + wanted.bytes() + " bytes"));
+        if (offset < 0 || offset > wanted.bytes()) throw new LynseException(LynseError.invalid("offset", "offset out of range: the file has " + wanted.bytes() + " bytes"));
         requireHeld();
         int bytes = (int) Math.min(into.remaining(), wanted.bytes() - offset);
         if (wanted.path().equals(CheckpointFile.CATALOG)) {
@@ -112,7 +109,7 @@ public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
             requireHeld();
             throw new LynseException(new LynseError.Internal("cannot read " + wanted.path() + ": " + failure.getMessage()), failure);
         }
-        requireHeld(); // else it may have been another file's bytes by then
+        requireHeld(); // If the lease ended during the read, the data may be from a recycled file.
     }
 
     private void requireHeld() {
@@ -120,15 +117,15 @@ public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
         if (why != null) throw new LynseException(new LynseError.NotFound("checkpoint", "at LSN " + lsn() + ", which " + why));
     }
 
-    /** Lets its files and the log go. */
+    /** Ends the lease and releases its files and log entries. */
     @Override
     public void close() {
         lose("was closed");
     }
 
-    /** Told by the log, before anything goes. */
+    /** Called when the log pin expires, before any data is deleted. */
     void lapse() {
-        lose("was given up for its age or for want of space");
+        lose("expired because of its age or low disk space");
     }
 
     @Override
@@ -136,10 +133,10 @@ public final class GivenCheckpoint implements Checkpoints.Lease, AutoCloseable {
         return lsn();
     }
 
-    /** The node stops, or its copy is replaced. */
+    /** Called when the node stops or its data is replaced. */
     @Override
     public void revoke() {
-        lose("went with the copy that it is of");
+        lose("was released because its node stopped or replaced its data");
     }
 
     private void lose(String why) {

@@ -50,8 +50,8 @@ public final class IncomingCopy implements AutoCloseable {
     private boolean over;
 
     /**
-     * @param room   bytes that may be written
-     * @param closed told when this is used no more
+     * @param room supplies the number of bytes that may be written
+     * @param closed called when this receiver is closed
      */
     public IncomingCopy(DataDirectory directory, DatasetFormat format, LongSupplier room, Runnable closed) {
         this.directory = directory.path();
@@ -67,10 +67,9 @@ public final class IncomingCopy implements AutoCloseable {
     }
 
     /**
-     * Says what is to come. What lies here already and belongs to it is kept, after all of it was read. Blocks. May be called again, with
-     * another list.
+     * Starts receiving the files of a manifest. Staged files that belong to it are verified and kept. Blocks. It may be called again with a different manifest.
      *
-     * @throws LynseException Unavailable: the disk has no room for it
+     * @throws LynseException Unavailable if there is not enough disk space
      */
     public void begin(CheckpointList list) {
         requireOpen();
@@ -83,39 +82,40 @@ public final class IncomingCopy implements AutoCloseable {
         long needed = begun.bytesTotal() - begun.bytesDone();
         if (needed > room.getAsLong()) {
             throw new LynseException(new LynseError.Unavailable(
-                    "the disk of this node has no room for the files of another: " + needed + " bytes more are needed, " + room.getAsLong() + " may be taken",
+                    "not enough disk space on this node to receive a snapshot: " + needed + " more bytes are needed, but " + room.getAsLong() + " are available",
                     RETRY_AFTER));
         }
     }
 
-    /** What is still to be fetched; see {@link IncomingFiles#missing}. */
+    /** Returns the ranges that still have to be fetched. See {@link IncomingFiles#missing}. */
     public List<IncomingFiles.Missing> missing() {
         return begun().missing();
     }
 
-    /** Adds a piece; see {@link IncomingFiles#append}. */
+    /** Appends a chunk. See {@link IncomingFiles#append}. */
     public IncomingFiles.Arrival append(int file, long offset, ByteBuffer piece) {
         return begun().append(file, offset, piece);
     }
 
-    /** Bytes that are here. */
+    /** Returns the number of bytes received. */
     public long bytesDone() {
         IncomingFiles now = files;
         return now == null ? 0 : now.bytesDone();
     }
 
-    /** Bytes of the whole checkpoint; 0: its list has not come. */
+    /** Returns the size of the snapshot, or 0 before the manifest has arrived. */
     public long bytesTotal() {
         IncomingFiles now = files;
         return now == null ? 0 : now.bytesTotal();
     }
 
     /**
-     * Reads all files and all rows, as an engine that opens them and a scrubber would, and makes everything durable. Takes long.
+     * Verifies all files and rows, as startup and a scrub would, and makes them durable. This can take a long time.
      *
-     * @param givenUp ends it, with null
-     * @throws DamagedCheckpointException if an engine would not open with all of it: then nothing here may be kept
-     * @throws IllegalStateException      if something is missing
+     * @param givenUp cancels the verification when it returns true
+     * @return the snapshot's contents, or null if the verification was cancelled
+     * @throws DamagedCheckpointException if an engine could not open all of the data. The staged files must then be discarded.
+     * @throws IllegalStateException if a file is incomplete
      */
     public @Nullable CopyContents verify(BooleanSupplier givenUp) {
         IncomingFiles all = begun();
@@ -128,7 +128,7 @@ public final class IncomingCopy implements AutoCloseable {
             verified = contents;
             return contents;
         } catch (LogDamagedException | DamagedCopyException | EngineOpenException damage) {
-            throw new DamagedCheckpointException("the fetched files are damaged: " + damage.getMessage(), damage);
+            throw new DamagedCheckpointException("the fetched snapshot is corrupt: " + damage.getMessage(), damage);
         }
     }
 
@@ -136,7 +136,7 @@ public final class IncomingCopy implements AutoCloseable {
         CatalogFile.Content catalog = new CatalogFile(all.files().resolve(CheckpointFile.CATALOG), format).read();
         AppliedState state = catalog.state();
         if (!state.lsn().equals(all.list().lsn())) {
-            throw new DamagedCheckpointException("the fetched catalog is of LSN " + state.lsn() + " and not of " + all.list().lsn(), null);
+            throw new DamagedCheckpointException("the fetched catalog is at LSN " + state.lsn() + ", but the snapshot manifest is at LSN " + all.list().lsn(), null);
         }
         Path log = all.files().resolve(DirectoryLayout.LOG);
         WriteAheadLog.completeCopy(log);
@@ -160,7 +160,7 @@ public final class IncomingCopy implements AutoCloseable {
         Lsn folded = catalog.folded().getOrDefault(id, Lsn.NONE);
         Lsn held = collection.covered(folded);
         if (held.next().compareTo(first) < 0) {
-            throw new DamagedCheckpointException("the fetched files of collection " + id + " end at LSN " + held + " and the log begins at " + first, null);
+            throw new DamagedCheckpointException("the fetched files of collection " + id + " end at LSN " + held + ", but the log starts at LSN " + first, null);
         }
     }
 
@@ -170,18 +170,22 @@ public final class IncomingCopy implements AutoCloseable {
         try {
             format.verifyFolder(folder, catalog.state().catalog(), id, catalog.folded().getOrDefault(id, Lsn.NONE), givenUp);
         } catch (IOException | RuntimeException damage) {
-            throw new DamagedCheckpointException("the fetched files of collection " + id + " are damaged: " + damage.getMessage(), damage);
+            throw new DamagedCheckpointException("the fetched files of collection " + id + " are corrupt: " + damage.getMessage(), damage);
         }
     }
 
-    /** What {@link #verify} found. @throws IllegalStateException before that */
+    /**
+     * Returns the result of {@link #verify}.
+     *
+     * @throws IllegalStateException if the snapshot has not been verified
+     */
     public CopyContents verified() {
         requireOpen();
-        if (verified == null) throw new IllegalStateException("the fetched files were not verified");
+        if (verified == null) throw new IllegalStateException("the snapshot has not been verified");
         return verified;
     }
 
-    /** Removes everything that was fetched. Ends the use of this. */
+    /** Deletes all staged files and closes this receiver. */
     public void discard() {
         if (over) return;
         IncomingFiles all = files;
@@ -189,7 +193,7 @@ public final class IncomingCopy implements AutoCloseable {
         close();
     }
 
-    /** What is here stays, for another that goes on. Ends the use of this. */
+    /** Closes this receiver. The staged files are kept, so that a later attempt can resume. */
     @Override
     public void close() {
         if (over) return;
@@ -202,11 +206,11 @@ public final class IncomingCopy implements AutoCloseable {
     private IncomingFiles begun() {
         requireOpen();
         IncomingFiles now = files;
-        if (now == null) throw new IllegalStateException("nothing was begun");
+        if (now == null) throw new IllegalStateException("no snapshot transfer has been started");
         return now;
     }
 
     private void requireOpen() {
-        if (over) throw new IllegalStateException("this copy is used no more");
+        if (over) throw new IllegalStateException("the snapshot receiver is closed");
     }
 }

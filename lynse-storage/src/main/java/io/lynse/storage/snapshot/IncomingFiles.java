@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of another member's checkpoint as they arrive: in the folder {@code incoming/files} of a data directory, laid out as in one. What has
- * its own name there is complete and has its checksum; of others there may be the beginning, named {@code NAME.LENGTH.CHECKSUM.part}. What is there already is not fetched again, whoever began it and whenever: a name, a length and a checksum say which bytes are meant. For use
- * by one thread at a time; the figures are for all.
+ * Stages the files of another member's snapshot as they arrive. They are stored under {@code incoming/files} in the data directory, in the layout of a data directory. A file with its final name is complete and verified. A partial file is named {@code NAME.LENGTH.CHECKSUM.part}.
+ *
+ * <p>Name, length and checksum identify a file's contents, so data from any earlier attempt is reused instead of fetched again. This class is not thread-safe, except for the progress counters.
  */
 public final class IncomingFiles implements AutoCloseable {
 
@@ -32,16 +32,16 @@ public final class IncomingFiles implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 18;
 
     /**
-     * What is to be fetched of a file.
+     * The part of a file that still has to be fetched.
      *
-     * @param file its place in the list
+     * @param file the file's index in the manifest
      */
     public record Missing(int file, long from, long bytes) {}
 
-    /** What a piece came to. */
+    /** The state of a file after a chunk was appended. */
     public enum Arrival {
         MORE_TO_COME, COMPLETE,
-        /** All bytes are here, and are not those of the list. They are dropped: the file is missing from its beginning on. */
+        /** All bytes arrived, but the checksum does not match the manifest. The file was deleted and must be fetched again from the start. */
         DAMAGED
     }
 
@@ -54,13 +54,13 @@ public final class IncomingFiles implements AutoCloseable {
 
     private record Open(int file, FileChannel out, FileSum sum) {}
 
-    /** @param directory a data directory */
+    /** @param directory the node's data directory */
     public IncomingFiles(Path directory, CheckpointList list) {
         this.folder = directory.resolve(FOLDER);
         this.list = list;
     }
 
-    /** Where what is complete lies. */
+    /** Returns the directory that contains the staged files. */
     public Path files() {
         return folder.resolve("files");
     }
@@ -69,7 +69,7 @@ public final class IncomingFiles implements AutoCloseable {
         return list;
     }
 
-    /** Bytes that are here, incomplete files included. */
+    /** Returns the number of bytes staged, including partial files. */
     public long bytesDone() {
         return bytesDone.get();
     }
@@ -79,8 +79,9 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     /**
-     * Makes the place ready for a list: keeps what is there and belongs to it, reading all of that, and removes the rest.
-     * @throws UncheckedIOException if the disk refuses
+     * Prepares the staging directory for a manifest. Existing files that belong to the manifest are verified and kept. All others are deleted.
+     *
+     * @throws UncheckedIOException on an I/O error
      */
     public void begin(CheckpointList wanted) {
         try {
@@ -89,7 +90,7 @@ public final class IncomingFiles implements AutoCloseable {
             complete.clear();
             bytesTotal = wanted.bytes();
             bytesDone.set(0);
-            for (String each : List.of("log", "collections")) Files.createDirectories(files().resolve(each)); // a checkpoint may have no collection
+            for (String each : List.of("log", "collections")) Files.createDirectories(files().resolve(each)); // A checkpoint may have no collections.
             AtomicFile.forceDirectory(parent(folder.toAbsolutePath()));
             removeOthers();
             for (int file = 0; file < list.files().size(); file++) takeStock(file);
@@ -122,11 +123,11 @@ public final class IncomingFiles implements AutoCloseable {
         Open part = opened(file, wanted);
         long here = part.sum.bytes();
         bytesDone.addAndGet(here);
-        if (here >= wanted.bytes()) ended(part, wanted); // it was all there when the process died, or is empty
+        if (here >= wanted.bytes()) ended(part, wanted); // The file is empty, or was fully received before a crash.
         closePart();
     }
 
-    /** What is still to be fetched, in the list's order. */
+    /** Returns the ranges that still have to be fetched, in manifest order. */
     public List<Missing> missing() {
         try {
             var missing = new ArrayList<Missing>();
@@ -142,22 +143,22 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     /**
-     * Adds a piece of a file, behind those that are here.
+     * Appends a chunk to a file.
      *
-     * @param offset where in the file it begins
-     * @param piece  position to limit; may be empty only where the file is
-     * @throws IllegalArgumentException if it is not what comes next
-     * @throws UncheckedIOException if the disk refuses
+     * @param offset the chunk's offset in the file
+     * @param piece the data from position to limit. It may be empty only if the file is empty.
+     * @throws IllegalArgumentException if the chunk is not the next one expected
+     * @throws UncheckedIOException on an I/O error
      */
     public Arrival append(int file, long offset, ByteBuffer piece) {
-        if (file < 0 || file >= list.files().size() || complete.get(file)) throw new IllegalArgumentException("file " + file + " is not missing");
+        if (file < 0 || file >= list.files().size() || complete.get(file)) throw new IllegalArgumentException("file " + file + " is already complete or not in the manifest");
         CheckpointFile wanted = list.files().get(file);
         try {
             Open part = opened(file, wanted);
             long here = part.sum.bytes();
             if (offset != here || piece.remaining() > wanted.bytes() - here) {
                 throw new IllegalArgumentException(
-                        piece.remaining() + " bytes at " + offset + " do not follow the " + here + " of " + wanted.bytes() + " that are here of " + wanted.path());
+                        "unexpected chunk of " + piece.remaining() + " bytes at offset " + offset + " of " + wanted.path() + ": received " + here + " of " + wanted.bytes() + " bytes so far");
             }
             part.sum.add(piece);
             int bytes = piece.remaining();
@@ -183,9 +184,13 @@ public final class IncomingFiles implements AutoCloseable {
         return Arrival.COMPLETE;
     }
 
-    /** Everything has come: makes the names durable. What is in the files is. @throws IllegalStateException if something is missing */
+    /**
+     * Fsyncs the staging directories after the last file has arrived. The file contents are already durable.
+     *
+     * @throws IllegalStateException if a file is incomplete
+     */
     public void settle() {
-        if (complete.cardinality() < list.files().size()) throw new IllegalStateException("files are missing");
+        if (complete.cardinality() < list.files().size()) throw new IllegalStateException("some snapshot files are incomplete");
         try {
             Folders.forceNames(folder);
         } catch (IOException failure) {
@@ -193,7 +198,7 @@ public final class IncomingFiles implements AutoCloseable {
         }
     }
 
-    /** Removes everything. Ends the use of this. */
+    /** Deletes all staged files. This object must not be used afterwards. */
     public void discard() {
         try {
             closePart();
@@ -203,7 +208,7 @@ public final class IncomingFiles implements AutoCloseable {
         }
     }
 
-    /** What is here stays, for whoever goes on. */
+    /** Closes the open file. The staged files are kept, so that a later attempt can resume. */
     @Override
     public void close() {
         try {
@@ -228,7 +233,7 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     private static Path parent(Path path) {
-        return Objects.requireNonNull(path.getParent(), "all of this lies in a folder");
+        return Objects.requireNonNull(path.getParent(), "staged path has no parent directory");
     }
 
     private Path place(CheckpointFile file) {
@@ -250,8 +255,8 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     private UncheckedIOException refused(IOException failure) {
-        // A closed channel says nothing but its name.
+        // ClosedChannelException has no message.
         String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        return new UncheckedIOException("cannot keep files in " + folder + ": " + reason, failure);
+        return new UncheckedIOException("cannot stage snapshot files in " + folder + ": " + reason, failure);
     }
 }

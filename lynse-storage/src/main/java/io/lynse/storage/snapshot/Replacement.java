@@ -14,10 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was fetched takes the place of what is in a data directory, as a whole. The file {@code install} is the decision: until it is on disk a
- * crash leaves the old copy, from then on the next start goes on and the new one is there. Each name moves alone, the old one to
- * {@code outgoing} and the new one to its place; a name that is still in {@code incoming} has not moved, so every step may be done
- * again. Whatever else is in the directory (node id, membership, the cluster's metadata) is not of the copy and stays.
+ * Atomically replaces a node's data with a fetched snapshot. The marker file {@code install} is the commit point. A crash before it is durable leaves the old data. After a later crash, the next startup finishes the installation.
+ *
+ * <p>Each top-level file or directory is replaced separately: the old one moves to {@code outgoing}, and then the new one moves into place. A name that is still in {@code incoming} has not been installed yet, so every step is idempotent. Other files in the data directory (node id, membership, cluster metadata) are not part of the snapshot and are kept.
  */
 public final class Replacement {
 
@@ -33,8 +32,8 @@ public final class Replacement {
 
     /**
      * @param directory a data directory that this process has locked
-     * @param names     of the files and folders that make a copy; each is in what was fetched
-     * @param obsolete  names of files that speak of the old copy alone
+     * @param names the top-level files and directories to replace. The snapshot must contain each of them.
+     * @param obsolete the files that describe only the old data and are deleted
      */
     public Replacement(Path directory, List<String> names, List<String> obsolete) {
         this.directory = directory;
@@ -42,12 +41,12 @@ public final class Replacement {
         this.obsolete = obsolete;
     }
 
-    /** From now on the fetched files are the copy, which {@link #finish} sees to. Nobody may have the old one open then. */
+    /** Commits the installation by writing the marker file. {@link #finish} then moves the files, and the old data must be closed by that time. */
     public void decide() {
         try {
             Folders.delete(outgoing());
             for (String name : names) {
-                if (!Files.exists(incoming().resolve(name))) throw new IllegalStateException("nothing was fetched for " + name);
+                if (!Files.exists(incoming().resolve(name))) throw new IllegalStateException("the staged snapshot is missing " + name);
             }
         } catch (IOException failure) {
             throw refused(failure);
@@ -55,17 +54,17 @@ public final class Replacement {
         AtomicFile.write(decision(), "the files in incoming replace those here\n".getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Carries out a decision; nothing to do without one. */
+    /** Completes a committed installation. Does nothing if there is no marker file. */
     public void finish() {
         if (!Files.exists(decision())) return;
         try {
             for (String name : obsolete) Files.deleteIfExists(directory.resolve(name));
             Files.createDirectories(outgoing());
             for (String name : names) move(name);
-            Folders.delete(directory.resolve(IncomingFiles.FOLDER)); // folders alone are left in it
+            Folders.delete(directory.resolve(IncomingFiles.FOLDER)); // Only empty directories remain.
             AtomicFile.delete(decision());
             Folders.delete(outgoing());
-            log.atInfo().addKeyValue("directory", directory).log("copy replaced by fetched files");
+            log.atInfo().addKeyValue("directory", directory).log("installed snapshot, replacing the local data");
         } catch (IOException failure) {
             throw refused(failure);
         }
@@ -73,7 +72,7 @@ public final class Replacement {
 
     private void move(String name) throws IOException {
         Path fetched = incoming().resolve(name);
-        if (!Files.exists(fetched)) return; // it is in its place
+        if (!Files.exists(fetched)) return; // Already installed.
         Path place = directory.resolve(name);
         if (Files.exists(place)) {
             Files.move(place, outgoing().resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -83,17 +82,14 @@ public final class Replacement {
         force();
     }
 
-    /** A name that moved from one folder to another is in one of them, whatever was forced first. */
+    /** Fsyncs all directories involved in a move. In any sync order, a moved name survives a crash in one of them. */
     private void force() throws IOException {
         AtomicFile.forceDirectory(outgoing());
         AtomicFile.forceDirectory(incoming());
         AtomicFile.forceDirectory(directory);
     }
 
-    /**
-     * Removes what a crash left of the old copy, and what was fetched for nobody: nothing was added to it for a day.
-     * A fetch that goes on takes what is there.
-     */
+    /** Deletes old data that a crash left behind, and staged files that have not changed for a day. Newer staged files are kept, so that a fetch can resume. */
     public void clean(Instant now) {
         try {
             Folders.delete(outgoing());
@@ -123,6 +119,6 @@ public final class Replacement {
     }
 
     private UncheckedIOException refused(IOException failure) {
-        return new UncheckedIOException("cannot replace the files in " + directory + ": " + failure.getMessage(), failure);
+        return new UncheckedIOException("cannot install the snapshot in " + directory + ": " + failure.getMessage(), failure);
     }
 }

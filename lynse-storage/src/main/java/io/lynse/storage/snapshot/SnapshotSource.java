@@ -32,10 +32,10 @@ public final class SnapshotSource {
     }
 
     /**
-     * Takes a checkpoint and holds it for another node.
+     * Takes a checkpoint and leases it to another node as a snapshot.
      *
-     * @param owner that node, for people
-     * @throws LynseException Unavailable: there is no room for one, or a collection is unavailable, so that a copy would lack it
+     * @param owner a human-readable name of the receiving node
+     * @throws LynseException Unavailable if the disk is full, or if a collection is unavailable and the snapshot would be incomplete
      */
     public GivenCheckpoint lease(String owner) {
         if (checkpoints.isDiskExhausted()) throw unavailable("the disk is full");
@@ -71,6 +71,6 @@ public final class SnapshotSource {
     }
 
     private static LynseException unavailable(String reason) {
-        return new LynseException(new LynseError.Unavailable("this node cannot give its files: " + reason, RETRY_AFTER));
+        return new LynseException(new LynseError.Unavailable("this node cannot provide a snapshot: " + reason, RETRY_AFTER));
     }
 }

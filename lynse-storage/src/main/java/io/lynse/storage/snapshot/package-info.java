@@ -1,4 +1,4 @@
-/** Copies of a checkpoint: what its files are, the place aside where they arrive, and how they take the place of what was there. README.md tells how. */
+/** Snapshot transfer: the manifest of a checkpoint, staging of incoming files, and their atomic installation. README.md describes the protocol. */
 @NullMarked
 package io.lynse.storage.snapshot;
 

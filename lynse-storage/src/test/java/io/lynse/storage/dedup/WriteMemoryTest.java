@@ -140,7 +140,7 @@ class WriteMemoryTest {
         return new Remembered(id, lsn(lsn), 0, new Remembered.RowsMarked());
     }
 
-    /** With room for what may be appended before it. */
+    /** The covered range leaves a margin for entries that are appended before the retry. */
     @Test
     void whoeverComesAgainIsKnownForFewerEntries() {
         assertThat(WriteMemory.covers(lsn(1), lsn(55_536))).isTrue();

@@ -48,18 +48,18 @@ class DataDirectoryIT {
         assertThat(copy.resolve("metadata")).doesNotExist();
         assertThat(copy.resolve("metadata.of-" + id).resolve("log")).hasContent("votes");
         try (DataDirectory adopted = DataDirectory.open(copy)) {
-            assertThat(adopted.isCopy()).as("what is in it is still as it was copied").isTrue();
+            assertThat(adopted.isCopy()).as("an adopted directory still counts as a copy").isTrue();
             adopted.settle();
         }
         NodeId own = opened(copy);
         assertThat(own).isNotEqualTo(id);
-        assertThat(DataDirectory.adoptCopy(copy, "metadata")).as("the wish stands among the node's flags").isEmpty();
+        assertThat(DataDirectory.adoptCopy(copy, "a restart with the same option changes nothing")).as("the wish stands among the node's flags").isEmpty();
         assertThat(opened(copy)).isEqualTo(own);
         assertThat(DataDirectory.adoptCopy(copied(copy, "copy of the copy"), "metadata")).contains(own);
         assertThat(DataDirectory.adoptCopy(temporary.resolve("new"), "metadata")).isEmpty();
     }
 
-    /** Its second start would else take from it who it is, and what it keeps of the cluster's metadata. */
+    /** Otherwise, the second start would replace the node's id and rename its metadata directory. */
     @Test
     void aNodeThatBeganWithTheWishToAdoptACopyStaysWhoItIs() {
         Path own = temporary.resolve("own");
@@ -81,7 +81,7 @@ class DataDirectoryIT {
         }
     }
 
-    /** As a node does with it. */
+    /** Opens and closes the directory as a starting node does, and returns its id. */
     private static NodeId opened(Path path) {
         try (DataDirectory directory = DataDirectory.open(path)) {
             directory.settle();
@@ -123,12 +123,12 @@ class DataDirectoryIT {
             assertThat(other.inputReader().readLine()).isEqualTo("held");
             assertThatThrownBy(() -> DataDirectory.open(temporary))
                     .isInstanceOf(DataDirectoryException.class)
-                    .hasMessage("the data directory " + temporary + " is in use by another process; stop it or name another directory");
+                    .hasMessage("the data directory " + temporary + " is in use by another process; stop that process or specify another directory");
         } finally {
             other.destroyForcibly();
         }
         assertThat(other.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        DataDirectory.open(temporary).close(); // the lock went with its process, though the file is still there
+        DataDirectory.open(temporary).close(); // The lock ended with its process, although the file remains.
         assertThat(temporary.resolve("lynse.lock")).exists();
     }
 
@@ -175,7 +175,7 @@ class DataDirectoryIT {
         Path file = Files.writeString(temporary.resolve("file"), "");
         assertThatThrownBy(() -> DataDirectory.open(file))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("the data directory " + file + " is a file; name a directory");
+                .hasMessage("the data directory " + file + " is a file; specify a directory");
         assertThatThrownBy(() -> DataDirectory.open(file.resolve("below")))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining(file.resolve("below").toString());
@@ -201,7 +201,7 @@ class DataDirectoryIT {
         assertThatThrownBy(() -> AtomicFile.write(temporary.resolve("missing/file"), new byte[1])).hasMessageContaining("missing/file");
     }
 
-    /** One wrong digit would make the node another one, and fewer digits are an id, too, to the parser of the JDK. */
+    /** A single wrong digit would change the node's identity, and the JDK's UUID parser also accepts truncated ids. */
     @Test
     void anIdIsTheOneThatWasWrittenOrNone() throws IOException {
         String written;
@@ -217,7 +217,7 @@ class DataDirectoryIT {
             assertIdOrNone(id, file, flipped);
             assertIdOrNone(id, file, written.substring(0, at).getBytes(StandardCharsets.UTF_8));
         }
-        Files.writeString(file, id.value() + "\n"); // as it was written before there was a checksum
+        Files.writeString(file, id.value() + "\n"); // The legacy format has no checksum.
         try (DataDirectory directory = DataDirectory.open(temporary)) {
             assertThat(directory.nodeId()).isEqualTo(id);
         }

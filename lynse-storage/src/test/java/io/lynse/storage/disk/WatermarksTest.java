@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class WatermarksTest {
 
-    // Low below 1000 free bytes, full below 100; left upwards at 1100 and 110.
+    // Low below 1000 free bytes and full below 100. The levels recover at 1100 and 110.
     private static final Watermarks MARKS = new Watermarks(1000, 100);
 
     static final List<Arguments> TABLE = List.of(

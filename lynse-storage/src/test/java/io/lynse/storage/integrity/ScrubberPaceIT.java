@@ -6,7 +6,7 @@ import io.lynse.storage.resource.StorageResources;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The scrubber leaves the disk to others. Only the least time is asked for, which no busy machine can fail. */
+/** Tests the scrubber's rate limit. Only a lower bound on the time is asserted, so a busy machine cannot fail the test. */
 class ScrubberPaceIT {
 
     @Test
@@ -14,7 +14,7 @@ class ScrubberPaceIT {
         try (var resources = new StorageResources(1_000_000); var scrubber = new Scrubber(_ -> true, resources)) {
             long begun = System.nanoTime();
             for (int piece = 0; piece < 4; piece++) assertThat(scrubber.take(100_000)).isTrue();
-            assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("the first piece is read at once").isGreaterThanOrEqualTo(Duration.ofMillis(300));
+            assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("the first chunk is read without delay").isGreaterThanOrEqualTo(Duration.ofMillis(300));
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Damage to what was durable is named; it is never taken for a torn tail, and never read as something else. */
+/** Checks that corruption of durable data is reported, and is never mistaken for a torn tail or read as valid data. */
 class LogDamageTest {
 
     static LongStream seeds() {
@@ -34,7 +34,7 @@ class LogDamageTest {
         if (seed % 5 == 0) {
             disk.shorten(file, random.nextInt(bytes));
         } else {
-            // Half of the flips go where the last entries are.
+            // Half of the bit flips hit the last entries.
             String last = files.stream().filter(name -> name.endsWith(".wal")).reduce((a, b) -> b).orElseThrow();
             if (random.nextBoolean()) disk.flip(last, random.nextInt(1_200), 1 << random.nextInt(8));
             else disk.flip(file, random.nextInt(bytes), 1 << random.nextInt(8));
@@ -81,7 +81,7 @@ class LogDamageTest {
         try (WriteAheadLog log = open(disk)) {
             for (int i = 0; i < 3; i++) append(log, 100);
             log.sync(new Lsn(3)).join();
-            for (int i = 0; i < 3; i++) append(log, 100); // 4, 5 and 6: on disk, never confirmed
+            for (int i = 0; i < 3; i++) append(log, 100); // Entries 4 to 6 are written but never confirmed.
         }
         FaultyDisk found = withoutMark(disk, 6, 100);
         found.flip(SegmentFiles.name(1), SegmentHeader.BYTES + 3 * Frame.spaceFor(100) + 10, 1);
@@ -89,9 +89,9 @@ class LogDamageTest {
         FaultyDisk killed;
         try (WriteAheadLog log = open(found)) {
             assertThat(log.lastLsn()).isEqualTo(new Lsn(3));
-            append(log, 100); // exactly as long as the one that was cut: 5 and 6 stand behind it, were they not zeroed
+            append(log, 100); // Same length as the truncated entry, so 5 and 6 would follow it if they had not been zeroed.
             log.sync(new Lsn(4)).join();
-            killed = found.afterKill(); // before a mark is written over the beginning of 5
+            killed = found.afterKill(); // Crash before a marker overwrites the start of entry 5.
         }
         try (WriteAheadLog log = open(killed)) {
             assertThat(log.lastLsn()).isEqualTo(new Lsn(4));
@@ -121,7 +121,7 @@ class LogDamageTest {
             }
         }
         try (WriteAheadLog log = open(disk)) {
-            assertThat(log.firstLsn()).as("as after a trim").isEqualTo(first);
+            assertThat(log.firstLsn()).as("the dropped segments stay deleted").isEqualTo(first);
         }
     }
 
@@ -129,7 +129,7 @@ class LogDamageTest {
     void aLengthThatLiesAllocatesNothing() {
         var entry = new Frame.EntryHead(1, 1, 1, 1, 5);
         ByteBuffer bytes = ByteBuffer.allocate(64).order(java.nio.ByteOrder.LITTLE_ENDIAN);
-        new Frame(entry, 0, true, 0, Integer.MAX_VALUE, 0).write(bytes, 0, 42); // even with a true CRC
+        new Frame(entry, 0, true, 0, Integer.MAX_VALUE, 0).write(bytes, 0, 42); // The header CRC is valid.
         assertThat(Frame.read(bytes, 0, 42)).isNull();
         new Frame(entry, 0, true, 0, -1, 0).write(bytes, 0, 42);
         assertThat(Frame.read(bytes, 0, 42)).isNull();
@@ -138,7 +138,7 @@ class LogDamageTest {
         assertThat(Frame.read(bytes, 0, 43)).as("a frame of another segment").isNull();
     }
 
-    /** Entries with a payload that holds the bytes of a frame are not mistaken for it when the tail is searched. */
+    /** A payload that contains the bytes of a frame must not be mistaken for one when recovery scans the tail. */
     @Test
     void aPayloadCannotForgeAMark() throws IOException {
         var disk = new FaultyDisk();
@@ -171,7 +171,7 @@ class LogDamageTest {
         return disk;
     }
 
-    /** The disk as if the process had died before the mark of the clean end was written behind entries of these sizes. */
+    /** Returns the disk as if the process had crashed before writing the final marker after entries of the given sizes. */
     private static FaultyDisk withoutMark(FaultyDisk disk, int entries, int... payloadBytes) {
         FaultyDisk found = disk.afterKill();
         int end = SegmentHeader.BYTES;

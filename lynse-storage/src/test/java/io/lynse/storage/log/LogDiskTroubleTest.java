@@ -19,7 +19,7 @@ import java.util.concurrent.Future;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of the log, and of those who append to it, when its disk is full, slow or fails. */
+/** Tests the log and its callers when the disk is full, slow or failing. */
 class LogDiskTroubleTest extends LogOnFaultyDisk {
 
     @Test
@@ -27,12 +27,12 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
         append(ONE, 10);
         log.sync(new Lsn(1)).join();
         disk.setFull(true);
-        for (int i = 0; i < 40; i++) append(ONE, 200); // more than a segment holds
+        for (int i = 0; i < 40; i++) append(ONE, 200); // More than one segment.
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
         Awaitility.await().until(() -> log.diskSilence().toMillis() > 100);
         assertThat(sync).isNotDone();
-        assertThat(entries(1)).as("readable all the same").hasSize(41);
+        assertThat(entries(1)).as("stalled entries are readable").hasSize(41);
         disk.setFull(false);
         assertThat(sync.join()).isEqualTo(new Lsn(41));
         assertThat(log.isStalled()).isFalse();
@@ -50,7 +50,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
         append(ONE, 10);
         CompletableFuture<Lsn> sync = log.sync(new Lsn(1));
         Awaitility.await().until(() -> log.diskSilence().toMillis() > 100);
-        assertThat(log.isStalled()).as("it has room").isFalse();
+        assertThat(log.isStalled()).as("the disk is not full").isFalse();
         answers.countDown();
         assertThat(sync.join()).isEqualTo(new Lsn(1));
         Awaitility.await().until(() -> log.diskSilence().isZero());
@@ -61,7 +61,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
         disk.setFull(true);
-        for (int i = 0; i < 15; i++) append(ONE, 200); // as many as a segment holds, and this one has some
+        for (int i = 0; i < 15; i++) append(ONE, 200); // One segment's worth, which overflows the partly filled current segment.
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
         trimTo(150);
@@ -79,7 +79,7 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
         disk.setFull(true);
-        for (int i = 0; i < 15; i++) append(ONE, 200); // nobody waits for them: the trim is what wakes the log
+        for (int i = 0; i < 15; i++) append(ONE, 200); // No sync is requested, so the trim wakes the log thread.
         trimTo(150);
         assertThat(log.firstLsn().value()).isBetween(100L, 150L);
         assertThat(log.sync(log.lastLsn()).join()).isEqualTo(new Lsn(215));
@@ -87,16 +87,16 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
 
     @Test
     void theOnlySegmentOnDiskStaysUntilTheNextIsThere() throws IOException {
-        disk.setFull(true); // no spare file is made ahead
+        disk.setFull(true); // Prevents preallocation of a spare file.
         for (int i = 0; i < 15; i++) append(ONE, 200);
         log.sync(new Lsn(15)).join();
-        append(ONE, 200); // begins a segment that finds no room
+        append(ONE, 200); // Starts a segment that cannot be created.
         log.requestSync();
         Awaitility.await().until(log::isStalled);
         trimTo(16);
         assertThat(log.firstLsn()).isEqualTo(new Lsn(1));
         try (WriteAheadLog found = open(disk.afterKill())) {
-            assertThat(found.lastLsn()).as("a log without a segment has forgotten its numbers").isEqualTo(new Lsn(15));
+            assertThat(found.lastLsn()).as("deleting the last segment would lose the LSN sequence").isEqualTo(new Lsn(15));
         }
         disk.setFull(false);
         log.sync(new Lsn(16)).join();
@@ -148,16 +148,16 @@ class LogDiskTroubleTest extends LogOnFaultyDisk {
         disk.failNextForce();
         CompletableFuture<Lsn> sync = log.sync(doubtful);
         assertThatThrownBy(sync::join).isInstanceOf(CompletionException.class).hasCauseInstanceOf(LogFailedException.class);
-        // The disk would work again now. It is not asked: the bytes whose force failed may be gone.
+        // The disk would work again, but the log must not use it: the data of the failed fsync may be lost.
         assertThatThrownBy(() -> append(ONE, 1)).isInstanceOf(LogFailedException.class).hasMessageContaining("the disk reported an error");
-        // Not thrown: to throw is to refuse, and the entry was appended before the log failed.
+        // The sync fails through its future. Throwing would signal a rejection, but the entry was already appended.
         assertThat(log.sync(doubtful)).isCompletedExceptionally();
         assertThatThrownBy(log.sync(doubtful)::join).isInstanceOf(CompletionException.class).hasCauseInstanceOf(LogFailedException.class);
         assertThatThrownBy(() -> log.truncateFrom(doubtful)).isInstanceOf(LogFailedException.class);
         assertThat(log.durableLsn()).isEqualTo(new Lsn(1));
     }
 
-    /** After a failed force the kernel has the bytes, and believes that the disk has them, too. */
+    /** After a failed fsync, the data is still in the page cache and is wrongly marked clean. */
     @Test
     void whatIsFoundAfterAFailedForceIsOnTheDiskBeforeItCounts() throws IOException {
         append(ONE, 1);

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a log should hold: a list. */
+/** A reference model of the log, stored as a list. */
 final class LogModel {
 
-    /** An entry with a payload that can be compared. */
+    /** An entry with value equality. */
     record Entry(long epoch, int type, int version, ByteBuffer payload) {}
 
     private final List<Entry> entries = new ArrayList<>();
@@ -44,16 +44,16 @@ final class LogModel {
         confirmed = Math.min(confirmed, lsn - 1);
     }
 
-    /** The log holds exactly these entries, as far as they are not trimmed. */
+    /** Asserts that the log contains exactly the model's entries, except for trimmed ones. */
     void check(WriteAheadLog log) {
         assertThat(log.lastLsn().value()).as("last LSN").isEqualTo(last());
         checkContent(log);
     }
 
     /**
-     * The log holds a prefix that has everything that was confirmed. From now on the model is that prefix.
+     * Asserts that the log is a prefix of the model and includes every confirmed entry, then shortens the model to match.
      *
-     * @param truncating first entry of a truncation, or of what a restart leaves out, that the crash interrupted; null: there was none
+     * @param truncating the first entry of a truncation or reset that the crash interrupted, or null if there was none
      */
     void adoptAfterCrash(WriteAheadLog log, @Nullable Long truncating) {
         long found = log.lastLsn().value();
@@ -86,7 +86,7 @@ final class LogModel {
                 var content = new Entry(entry.epoch().value(), entry.type(), entry.version(), entry.payload());
                 assertThat(content).as("entry %s", lsn).isEqualTo(entries.get((int) lsn - 1));
             }
-            assertThat(reader.next()).as("behind the last entry").isNull();
+            assertThat(reader.next()).as("after the last entry").isNull();
         }
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A log over a disk that can be told to fail, to be full or to be slow. */
+/** A base class for tests of a log on a disk that can be made to fail, fill up or stall. */
 abstract class LogOnFaultyDisk {
 
     static final Epoch ONE = new Epoch(1);
@@ -42,7 +42,7 @@ abstract class LogOnFaultyDisk {
         log.close();
     }
 
-    /** On a thread of its own: it must not wait for room, and the test not with it. */
+    /** Trims on a separate thread, so that the test fails instead of hanging if the trim waits for disk space. */
     void trimTo(long lsn) {
         CompletableFuture<Void> trim = CompletableFuture.runAsync(() -> log.retention().trimTo(new Lsn(lsn), RetentionLimits.DEFAULT));
         Awaitility.await().until(trim::isDone);

@@ -9,10 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Whatever happens to the power: what was confirmed is there, bit for bit, and nothing else but a prefix of what was appended.
- * {@code -Dlynse.test.seeds=N} (75) chooses how many lives.
- */
+/** Checks that after any power failure the log is a prefix of the appended entries and contains every confirmed entry unchanged. {@code -Dlynse.test.seeds=N} (default 75) sets the number of scenarios. */
 class LogPowerCutPropertyTest {
 
     private static final int STEPS = 400;
@@ -37,6 +34,6 @@ class LogPowerCutPropertyTest {
                 caught++;
             }
         }
-        assertThat(caught).as("seeds of 20 that noticed the loss").isEqualTo(20);
+        assertThat(caught).as("seeds out of 20 that detected data loss").isEqualTo(20);
     }
 }

@@ -12,14 +12,10 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A random life of a log beside its {@link LogModel}: appends of all sizes, syncs, truncations, trims, reads, clean restarts, kills and
- * power cuts at random changes of the disk. Small segments and frames make every boundary frequent. With one seed
- * everything happens again: the log's thread only works while this one waits for it.
- */
+/** Runs random operations against a log and its {@link LogModel}: appends of all sizes, syncs, truncations, trims, reads, clean restarts, process crashes, and power failures at random disk operations. Small segments and frames make boundary cases frequent. A seed reproduces a run exactly, because the log thread works only while the test thread waits for it. */
 final class LogScenario {
 
-    /** Segments of 4 KiB, frames of 256 bytes, no mark unless asked for. */
+    /** Segments of 4 KiB, frames of 256 bytes, and no automatic markers. */
     static final LogSettings SMALL = new LogSettings(4 << 10, 256, 1 << 20, Duration.ofDays(1));
 
     private final Random random;
@@ -36,7 +32,11 @@ final class LogScenario {
         log = open();
     }
 
-    /** Runs this many steps. @throws AssertionError if the log and the model disagree */
+    /**
+     * Runs the given number of steps.
+     *
+     * @throws AssertionError if the log and the model disagree
+     */
     void run(int steps) throws IOException {
         for (int step = 0; step < steps; step++) {
             if (random.nextInt(40) == 0) {
@@ -46,7 +46,7 @@ final class LogScenario {
             try {
                 step();
             } catch (LogFailedException | CompletionException off) {
-                assertThat(powerMayFail).as("the log failed by itself: %s", off).isTrue();
+                assertThat(powerMayFail).as("the log failed without a power failure: %s", off).isTrue();
                 crash(disk.afterPowerCut(random));
             }
             truncating = null;
@@ -57,7 +57,7 @@ final class LogScenario {
     private void step() throws IOException {
         switch (random.nextInt(31)) {
             case 0, 1, 2, 3, 4, 5 -> append(random.nextInt(300));
-            case 6, 7, 8, 9, 10 -> append(100); // equal lengths: what is cut and what replaces it end at the same place
+            case 6, 7, 8, 9, 10 -> append(100); // With equal lengths, replacement entries line up with truncated ones.
             case 11, 12 -> append(random.nextInt(3_000));
             case 13 -> append(random.nextInt(12_000));
             case 14, 15, 16, 17, 18, 19 -> sync();
@@ -101,7 +101,7 @@ final class LogScenario {
 
     private LogModel.Entry entry(int bytes) {
         var payload = new byte[bytes];
-        if (random.nextInt(4) > 0) random.nextBytes(payload); // else zeros, which look like unused space
+        if (random.nextInt(4) > 0) random.nextBytes(payload); // Otherwise all zeros, which look like unused space.
         long epoch = model.lastEpoch() + (random.nextInt(10) == 0 ? 1 + random.nextInt(2) : 0);
         return new LogModel.Entry(epoch, 1 + random.nextInt(5), random.nextInt(0x10000), ByteBuffer.wrap(payload));
     }
@@ -115,7 +115,7 @@ final class LogScenario {
 
     private void appendInParts() {
         LogModel.Entry entry = entry(random.nextInt(2_000));
-        model.append(entry); // before the call that completes it: if that fails, the entry may be there or not
+        model.append(entry); // Update the model first, because the entry may survive even if the append fails.
         try (EntryAppender appender = log.begin(new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload().remaining())) {
             ByteBuffer left = entry.payload().duplicate();
             do {
@@ -157,12 +157,12 @@ final class LogScenario {
         log.retention().trimTo(new Lsn(trimmed), RetentionLimits.DEFAULT);
     }
 
-    /** As after a refill from files: entries that the log never had are taken for known. */
+    /** Resets the log as a rebuild does, skipping entries that it never contained. */
     private void restartLater() {
         if (random.nextInt(5) > 0) return;
         long last = model.last() + random.nextInt(3);
         long epoch = model.lastEpoch();
-        // A crash may come before it or after it: either way these entries may be there, and the first may be the one behind them.
+        // A crash can happen before or after the reset, so the model must allow for both outcomes.
         while (model.last() < last) model.append(new LogModel.Entry(epoch, 1, 1, ByteBuffer.allocate(0)));
         trimmed = last + 1;
         log.restartAfter(new Lsn(last), new Epoch(epoch));

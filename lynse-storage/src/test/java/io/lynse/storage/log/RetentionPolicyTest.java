@@ -16,32 +16,32 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 class RetentionPolicyTest {
 
-    /** Entries 101 to 499 in segments of 10 bytes; the checkpoint needs 400 and what follows. */
+    /** Entries 101 to 499 in segments of 10 bytes. The checkpoint needs the entries from 400 on. */
     private static final List<SegmentBytes> LOG = List.of(segment(101), segment(200), segment(300), segment(400));
 
     private static final Claim.Checkpoint CHECKPOINT = new Claim.Checkpoint(new Lsn(400));
 
-    /** Three segments for followers, pins for an hour. */
+    /** Followers may retain three segments, and pins last one hour. */
     private static final RetentionLimits LIMITS = new RetentionLimits(30, Duration.ofHours(1));
 
     static final List<Arguments> TABLE = List.of(
-            arguments("nobody else", List.of(), LIMITS, CHECKPOINT, List.of()),
+            arguments("no other claims", List.of(), LIMITS, CHECKPOINT, List.of()),
             arguments("a follower", List.of(follower("a", 350)), LIMITS, follower("a", 350), List.of()),
             arguments("the slowest of two", List.of(follower("a", 350), follower("b", 250)), LIMITS, follower("b", 250), List.of()),
-            arguments("at the byte bound", List.of(follower("a", 200)), LIMITS, follower("a", 200), List.of()),
-            arguments("beyond the byte bound", List.of(follower("a", 199)), LIMITS, CHECKPOINT, List.of(follower("a", 199))),
-            arguments("one beyond it, another within", List.of(follower("a", 150), follower("b", 300)), LIMITS, follower("b", 300), List.of(follower("a", 150))),
-            arguments("its next entry is gone", List.of(follower("a", 100)), new RetentionLimits(1_000, Duration.ofHours(1)), CHECKPOINT, List.of(follower("a", 100))),
-            arguments("a follower that is level", List.of(follower("a", 500)), LIMITS, CHECKPOINT, List.of()),
-            arguments("a level one costs nothing when the disk is low", List.of(follower("a", 400)), LIMITS.withoutFollowers(), CHECKPOINT, List.of()),
-            arguments("the disk is low", List.of(follower("a", 350)), LIMITS.withoutFollowers(), CHECKPOINT, List.of(follower("a", 350))),
-            arguments("a pin costs what it costs", List.of(pin(110, 59)), LIMITS, pin(110, 59), List.of()),
-            arguments("a pin, and the disk is low", List.of(pin(110, 59)), LIMITS.withoutFollowers(), pin(110, 59), List.of()),
-            arguments("a pin at its age", List.of(pin(110, 60)), LIMITS, pin(110, 60), List.of()),
-            arguments("a pin beyond it", List.of(pin(110, 61)), LIMITS, CHECKPOINT, List.of(pin(110, 61))),
-            arguments("an old pin of what is kept anyway", List.of(pin(450, 61)), LIMITS, CHECKPOINT, List.of()),
+            arguments("a follower at the byte limit", List.of(follower("a", 200)), LIMITS, follower("a", 200), List.of()),
+            arguments("a follower over the byte limit", List.of(follower("a", 199)), LIMITS, CHECKPOINT, List.of(follower("a", 199))),
+            arguments("one follower over the limit and one within it", List.of(follower("a", 150), follower("b", 300)), LIMITS, follower("b", 300), List.of(follower("a", 150))),
+            arguments("a follower whose next entry is trimmed", List.of(follower("a", 100)), new RetentionLimits(1_000, Duration.ofHours(1)), CHECKPOINT, List.of(follower("a", 100))),
+            arguments("a caught-up follower", List.of(follower("a", 500)), LIMITS, CHECKPOINT, List.of()),
+            arguments("a follower at the checkpoint when disk space is low", List.of(follower("a", 400)), LIMITS.withoutFollowers(), CHECKPOINT, List.of()),
+            arguments("a lagging follower when disk space is low", List.of(follower("a", 350)), LIMITS.withoutFollowers(), CHECKPOINT, List.of(follower("a", 350))),
+            arguments("a pin has no byte limit", List.of(pin(110, 59)), LIMITS, pin(110, 59), List.of()),
+            arguments("a pin when disk space is low", List.of(pin(110, 59)), LIMITS.withoutFollowers(), pin(110, 59), List.of()),
+            arguments("a pin at the age limit", List.of(pin(110, 60)), LIMITS, pin(110, 60), List.of()),
+            arguments("a pin over the age limit", List.of(pin(110, 61)), LIMITS, CHECKPOINT, List.of(pin(110, 61))),
+            arguments("an old pin within the checkpoint's range", List.of(pin(450, 61)), LIMITS, CHECKPOINT, List.of()),
             arguments("a pin and a slower follower", List.of(pin(300, 1), follower("a", 250)), LIMITS, follower("a", 250), List.of()),
-            arguments("a pin as old as the checkpoint", List.of(pin(400, 1)), LIMITS, CHECKPOINT, List.of()));
+            arguments("a pin at the checkpoint", List.of(pin(400, 1)), LIMITS, CHECKPOINT, List.of()));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -65,7 +65,7 @@ class RetentionPolicyTest {
     }
 
     @Test
-    void aCheckpointMayNeedWhatIsGone() { // a collection that cannot be opened: what is left is kept for it
+    void aCheckpointMayNeedWhatIsGone() { // This happens if a collection cannot be opened. The remaining log is retained for it.
         Kept kept = RetentionPolicy.decide(new Claim.Checkpoint(new Lsn(5)), List.of(follower("a", 350)), LOG, LIMITS);
         assertThat(kept.from()).isEqualTo(new Lsn(5));
         assertThat(kept.bytesFor(Claim.Checkpoint.class)).isEqualTo(40);

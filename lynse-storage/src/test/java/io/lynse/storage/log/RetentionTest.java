@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** 200 durable entries in segments of some 15 each, and who keeps them. */
+/** Tests retention on a log of 200 durable entries, with about 15 entries per segment. */
 class RetentionTest {
 
     private static final RetentionLimits LONG_AGE = RetentionLimits.DEFAULT;
@@ -46,7 +46,7 @@ class RetentionTest {
         retention.register(A);
         retention.register(B);
         retention.trimTo(new Lsn(150), LONG_AGE);
-        assertThat(first()).as("nobody confirmed anything").isEqualTo(1);
+        assertThat(first()).as("no follower has acknowledged anything").isEqualTo(1);
         retention.confirmed(A, new Lsn(180));
         retention.confirmed(B, new Lsn(60));
         retention.trimTo(new Lsn(150), LONG_AGE);
@@ -55,7 +55,7 @@ class RetentionTest {
         retention.confirmed(B, new Lsn(90));
         assertThat(holder()).isEqualTo(new Claim.Follower(B, new Lsn(91)));
         retention.forget(B);
-        retention.confirmed(B, new Lsn(90)); // on its way when it was forgotten
+        retention.confirmed(B, new Lsn(90)); // An acknowledgement that was in flight during the removal.
         retention.trimTo(new Lsn(150), LONG_AGE);
         assertThat(first()).isBetween(130L, 150L);
         assertThat(holder()).isEqualTo(new Claim.Checkpoint(new Lsn(150)));
@@ -67,23 +67,23 @@ class RetentionTest {
         retention.trimTo(new Lsn(150), LONG_AGE);
         assertThat(first()).isEqualTo(1);
         assertThat(retention.passOver(new Lsn(20))).isTrue();
-        assertThat(retention.firstUsable().value()).as("behind the file that has it").isBetween(21L, 40L);
-        assertThat(retention.passOver(new Lsn(150))).as("a restart needs it").isFalse();
+        assertThat(retention.firstUsable().value()).as("after the segment with the corrupt entry").isBetween(21L, 40L);
+        assertThat(retention.passOver(new Lsn(150))).as("recovery needs this entry").isFalse();
         assertThat(retention.passOver(new Lsn(200))).isFalse();
         retention.trimTo(new Lsn(150), LONG_AGE);
-        assertThat(first()).as("nothing is kept for who lacks it").isBetween(130L, 150L);
+        assertThat(first()).as("the log is not retained for a follower that needs the corrupt entry").isBetween(130L, 150L);
     }
 
     @Test
     void aFollowerTooFarBehindIsLeftBehind() {
         retention.register(A);
         retention.confirmed(A, new Lsn(20));
-        long behind = retention.kept().bytes(); // the first segment has that entry
+        long behind = retention.kept().bytes(); // The first segment contains that entry.
         try (LogReader reader = log.read(new Lsn(21))) {
             assertThat(reader.next()).isNotNull();
             retention.trimTo(new Lsn(150), new RetentionLimits(behind, Duration.ofHours(1)));
-            assertThat(first()).as("within the bound").isLessThanOrEqualTo(21);
-            log.append(new Epoch(1), 1, 1, ByteBuffer.allocate(4_000)); // a segment more
+            assertThat(first()).as("within the limit").isLessThanOrEqualTo(21);
+            log.append(new Epoch(1), 1, 1, ByteBuffer.allocate(4_000)); // One more segment.
             retention.trimTo(new Lsn(150), new RetentionLimits(log.retention().kept().bytesFor(Claim.Follower.class) - 1, Duration.ofHours(1)));
             assertThat(first()).isBetween(130L, 150L);
             assertThat(retention.kept().lapsed()).extracting(Kept.Hold::claim).containsExactly(new Claim.Follower(A, new Lsn(21)));
@@ -91,7 +91,7 @@ class RetentionTest {
                 while (reader.next() != null) {}
             }).isInstanceOf(LogTrimmedException.class);
         }
-        retention.confirmed(A, new Lsn(160)); // refilled from files
+        retention.confirmed(A, new Lsn(160)); // Rebuilt from a snapshot.
         retention.trimTo(new Lsn(190), LONG_AGE);
         assertThat(first()).isBetween(140L, 161L);
     }
@@ -131,7 +131,7 @@ class RetentionTest {
         assertThat(firstAtLapse).containsExactly(kept);
         assertThat(first()).isBetween(130L, 150L);
         retention.trimTo(new Lsn(190), NO_AGE);
-        assertThat(firstAtLapse).as("once").hasSize(1);
+        assertThat(firstAtLapse).as("the pin expires only once").hasSize(1);
     }
 
     @Test

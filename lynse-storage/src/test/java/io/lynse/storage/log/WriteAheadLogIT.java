@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log on a real disk. */
+/** Tests the log on a real file system. */
 class WriteAheadLogIT {
 
     @TempDir

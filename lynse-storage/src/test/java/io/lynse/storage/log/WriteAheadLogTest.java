@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What the log promises while its disk is well. */
+/** Tests the log's guarantees on a healthy disk. */
 class WriteAheadLogTest extends LogOnFaultyDisk {
 
     @Test
@@ -18,7 +18,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
         for (long lsn = 1; lsn <= 5; lsn++) assertThat(append(ONE, 10)).isEqualTo(new Lsn(lsn));
         assertThat(log.lastLsn()).isEqualTo(new Lsn(5));
         assertThat(log.durableLsn()).isEqualTo(Lsn.NONE);
-        assertThat(log.sync(new Lsn(3)).join()).isEqualTo(new Lsn(5)); // the whole group became durable
+        assertThat(log.sync(new Lsn(3)).join()).isEqualTo(new Lsn(5)); // The whole group becomes durable.
         assertThat(log.durableLsn()).isEqualTo(new Lsn(5));
     }
 
@@ -60,7 +60,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     void framesShowTheProgressInsideAnEntry() {
         try (LogReader reader = log.read(new Lsn(1)); EntryAppender entry = log.begin(ONE, 1, 1, 600)) {
             entry.add(ByteBuffer.allocate(256));
-            assertThat(reader.next()).as("an entry that is not complete").isNull();
+            assertThat(reader.next()).as("an incomplete entry is not returned").isNull();
             assertThat(reader.nextFrame()).extracting(LogFrame::index, LogFrame::last, LogFrame::entryBytes).containsExactly(0, false, 600L);
             assertThat(reader.nextFrame()).isNull();
             assertThat(log.lastLsn()).isEqualTo(Lsn.NONE);
@@ -87,7 +87,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     void truncationRemovesATailForGood() {
         for (int i = 1; i <= 60; i++) append(new Epoch(1 + i / 20), 100 + i);
         log.sync(new Lsn(60)).join();
-        log.mark(); // the entries that go are marked as durable: their absence must not look like damage
+        log.mark(); // The truncated entries are recorded as durable, but their absence must not look like corruption.
         log.truncateFrom(new Lsn(25));
         assertThat(log.lastLsn()).isEqualTo(new Lsn(24));
         assertThat(log.durableLsn()).isEqualTo(new Lsn(24));
@@ -106,7 +106,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
         try (LogReader reader = log.read(new Lsn(2))) {
             assertThat(reader.next()).isNotNull();
             log.truncateFrom(new Lsn(2));
-            append(ONE, 10); // another entry 2: it must not be taken for the one that was read
+            append(ONE, 10); // A different entry 2, which must not be confused with the one already read.
             assertThatThrownBy(reader::next).isInstanceOf(IllegalStateException.class);
         }
         assertThatThrownBy(() -> log.sync(new Lsn(3))).isInstanceOf(IllegalArgumentException.class);
@@ -131,7 +131,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
         log.sync(new Lsn(100)).join();
         try (LogReader reader = log.read(new Lsn(80))) {
             atTheNextOpen(() -> log.truncateFrom(new Lsn(30)));
-            assertThatThrownBy(reader::next).as("nothing was trimmed: no files are needed").isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(reader::next).as("a truncation is not reported as a trim").isInstanceOf(IllegalStateException.class);
         }
         assertThat(log.lastLsn()).isEqualTo(new Lsn(29));
     }
@@ -156,7 +156,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
             assertThat(log.firstLsn().value()).isBetween(100L, 150L);
             assertThatThrownBy(() -> drain(behind)).isInstanceOf(LogTrimmedException.class);
         }
-        assertThatThrownBy(() -> log.read(new Lsn(5))).isInstanceOf(LogTrimmedException.class).hasMessageContaining("entry 5 was trimmed");
+        assertThatThrownBy(() -> log.read(new Lsn(5))).isInstanceOf(LogTrimmedException.class).hasMessageContaining("entry 5 has been trimmed");
         Lsn first = log.firstLsn();
         restart();
         assertThat(log.firstLsn()).isEqualTo(first);
@@ -171,7 +171,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
         log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT);
         restart();
         assertThat(append(ONE, 1)).isEqualTo(new Lsn(201));
-        log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT); // what is not durable stays
+        log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT); // Entries that are not durable are never trimmed.
         assertThat(entries(201)).hasSize(1);
     }
 
@@ -204,7 +204,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
         assertThatThrownBy(() -> log.append(new Epoch(5), 1, 65_536, ByteBuffer.allocate(1))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> log.sync(new Lsn(2))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> log.read(new Lsn(3))).isInstanceOf(IllegalStateException.class);
-        assertThat(append(new Epoch(5), 1)).as("refusals leave the log usable").isEqualTo(new Lsn(2));
+        assertThat(append(new Epoch(5), 1)).as("rejected calls leave the log usable").isEqualTo(new Lsn(2));
     }
 
     @Test

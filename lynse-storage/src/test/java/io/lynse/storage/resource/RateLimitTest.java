@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RateLimitTest {
 
-    private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1000); // a clock may begin anywhere
+    private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1000); // a monotonic clock may start at any value
     private final RateLimit limit = new RateLimit(1000, now::get);
 
     @Test

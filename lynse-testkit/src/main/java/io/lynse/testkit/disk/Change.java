@@ -3,16 +3,16 @@ package io.lynse.testkit.disk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** What is about to be done to the disk. All paths are real ones. */
+/** A pending disk operation. All paths belong to the real file system. */
 public sealed interface Change {
 
-    /** Whose name or content it is about; of a rename, the old name. */
+    /** Returns the affected path. For a rename, this is the old name. */
     Path path();
 
-    /** A file that was not there. */
+    /** Creates a new file. */
     record Create(Path path) implements Change {}
 
-    /** @param from position to limit is what will be written; a duplicate, so reading it does no harm */
+    /** @param from the data to write, from position to limit. It is a duplicate, so watchers may consume it. */
     record Write(Path path, long position, ByteBuffer from) implements Change {}
 
     record Truncate(Path path, long bytes) implements Change {}
@@ -21,7 +21,7 @@ public sealed interface Change {
 
     record ForceDirectory(Path path) implements Change {}
 
-    /** Replaces a file of the new name. */
+    /** Renames a file, replacing any existing target. */
     record Rename(Path path, Path to) implements Change {}
 
     record Delete(Path path) implements Change {}

@@ -2,16 +2,17 @@ package io.lynse.testkit.disk;
 
 import java.io.IOException;
 
-/** Told of every change by the thread that makes it. */
+/** Observes every disk operation, on the thread that performs it. */
 public interface DiskWatcher {
 
     /**
-     * Before it is made.
-     * @return whether to make it; false: the watcher has made it in its own way, or drops it
-     * @throws IOException instead of making it
+     * Called before the operation.
+     *
+     * @return true to perform the operation, or false if the watcher has performed it itself or wants it dropped
+     * @throws IOException to fail the operation
      */
     boolean before(Change change) throws IOException;
 
-    /** After it was made. */
+    /** Called after the operation. */
     default void after(Change change) throws IOException {}
 }

@@ -14,10 +14,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 
-/**
- * A disk in memory that forgets what was not forced when the power goes. Written bytes are kept or lost in sectors of
- * {@value #SECTOR} bytes, each on its own; creations, renames and deletions up to some point in their order.
- */
+/** An in-memory disk that loses unsynced changes in a simulated power failure. Each sector of {@value #SECTOR} bytes independently keeps or loses its writes. A random prefix of the unsynced creations, renames and deletions survives. */
 public final class FaultyDisk extends FaultInjectingDisk {
 
     private static final int SECTOR = 32;
@@ -25,7 +22,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
     private static final class Content {
         byte[] now = new byte[0];
         byte[] forced = new byte[0];
-        /** Sectors that the next force writes. */
+        /** The sectors that the next fsync writes. */
         BitSet dirty = new BitSet();
 
         Content copy() {
@@ -48,7 +45,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
         }
     }
 
-    /** One change of the directory: what it does to the numbers by which names find their content. */
+    /** A directory change, applied to the map from file names to inode numbers. */
     private interface NameChange {
         void apply(Map<String, Integer> names);
     }
@@ -66,7 +63,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
         super(SECTOR, _ -> true);
     }
 
-    /** A disk that lies: it says that bytes are safe and does nothing for them. */
+    /** Makes fsync report success without making any data durable. */
     public FaultyDisk ignoringForce() {
         setEffectiveFsyncs(change -> !(change instanceof Change.Force));
         return this;
@@ -76,7 +73,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
         failNextForce = true;
     }
 
-    /** The disk as it is found when the power is back. */
+    /** Returns a possible state of this disk after a power failure. */
     public synchronized FaultyDisk afterPowerCut(Random random) {
         var disk = new FaultyDisk();
         disk.names.putAll(forcedNames);
@@ -94,7 +91,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
         return disk;
     }
 
-    /** The disk as it is found when only the process died: all is there, but what was not forced is still not. */
+    /** Returns the state of this disk after a process crash. All data is present, but unsynced data is still not durable. */
     public synchronized FaultyDisk afterKill() {
         var disk = new FaultyDisk();
         disk.names.putAll(names);
@@ -108,8 +105,8 @@ public final class FaultyDisk extends FaultInjectingDisk {
 
     private byte[] survivor(Content content, int fate, Random random) {
         return switch (fate) {
-            case 0 -> content.now.clone(); // all of it made it
-            case 1 -> content.forced.clone(); // nothing did
+            case 0 -> content.now.clone(); // All writes reached the disk.
+            case 1 -> content.forced.clone(); // No unsynced write reached the disk.
             default -> mixture(content, fate == 2 ? 0.5 : 0.05, random);
         };
     }
@@ -157,7 +154,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
         return new MemoryFile(pathOf(name), content(name));
     }
 
-    /** From now on this is run whenever a file is to be opened, by who opens it. */
+    /** Sets a hook that runs on the calling thread before each file is opened. */
     public void beforeOpen(Runnable hook) {
         beforeOpen = hook;
     }
@@ -247,7 +244,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
                 admit(fsync);
                 if (failNextForce) {
                     failNextForce = false;
-                    content.dirty.clear(); // as Linux does: the bytes stay in memory, and no later force writes them
+                    content.dirty.clear(); // As on Linux, the data stays in the page cache but no later fsync writes it.
                     throw new IOException("the disk reported an error");
                 }
                 if (effectiveFsyncs().test(fsync)) content.force();

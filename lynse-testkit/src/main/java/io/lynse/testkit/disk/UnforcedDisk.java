@@ -18,22 +18,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what was done to a directory tree since it was last forced, and takes it back when the power goes:
+ * Simulates power failures. It records all changes to a directory tree that have not been fsynced, and reverts some of them when the power fails:
  * <ul>
- *   <li>bytes until their file is forced: each sector of {@value #SECTOR} on its own keeps or loses them; what made a file longer is
- *       lost with its length, or leaves zeros;
- *   <li>creations, renames and deletions until their directory is forced: from a random one on, in their order.
+ * <li>File data is at risk until the file is fsynced. Each sector of {@value #SECTOR} bytes independently keeps or loses its changes. Lost appends either shorten the file or leave zeros.
+ * <li>Creations, renames and deletions are at risk until their directory is fsynced. A random suffix of them is lost.
  * </ul>
- * A force of a file says nothing of its name: POSIX does not, either, though some file systems do more. Different directories
- * lose independently of each other.
+ * As in POSIX, an fsync of a file does not make its directory entry durable, although some file systems do so. Each directory loses changes independently.
  */
 public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatcher {
 
     private static final int SECTOR = 512;
 
-    /** Content of a file that is not forced: what stood where since then. Follows the file through its renames. */
+    /** The undo log for a file's unsynced writes. It follows the file through renames. */
     private static final class Content {
-        long forcedBytes; // length
+        long forcedBytes; // The file length at the last fsync.
         final List<Overwritten> unforced = new ArrayList<>();
 
         Content(long forcedBytes) {
@@ -43,14 +41,14 @@ public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatche
 
     private record Overwritten(long position, byte[] before) {}
 
-    /** A change of a directory that is not forced, and how to take it back. */
+    /** An unsynced directory change, with the information needed to undo it. */
     private sealed interface NameChange {
         record Made(Path path) implements NameChange {}
 
-        /** @param kept where the file lies until its deletion is forced; null: it was an empty directory */
+        /** @param kept where the file is stored until its deletion is synced, or null for an empty directory */
         record Removed(Path path, @Nullable Path kept, @Nullable Content content) implements NameChange {}
 
-        /** @param kept the file that was replaced; null: there was none */
+        /** @param kept where the replaced file is stored, or null if the rename replaced nothing */
         record Renamed(Path from, Path to, @Nullable Path kept, @Nullable Content content) implements NameChange {}
     }
 
@@ -60,8 +58,8 @@ public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatche
     private int inLimbo;
 
     /**
-     * @param limbo  an empty directory beside the tree, for deleted files
-     * @param forced which forces do anything; a test build without fsync answers false
+     * @param limbo an empty directory outside the tree, which stores deleted files
+     * @param forced selects the fsync calls that take effect. Returning false simulates a missing fsync.
      */
     public UnforcedDisk(Path limbo, Predicate<Change> forced) {
         super(SECTOR, forced);
@@ -104,10 +102,10 @@ public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatche
         return true;
     }
 
-    /** What the power leaves of the tree. From now on the disk works again. */
+    /** Reverts a random part of the unsynced changes and makes the disk usable again. */
     public synchronized void powerIsBack(Random random) throws IOException {
         var directories = new ArrayList<>(names.entrySet());
-        directories.sort(Comparator.comparing(changes -> changes.getKey().getNameCount())); // what holds others first
+        directories.sort(Comparator.comparing(changes -> changes.getKey().getNameCount())); // Parents first.
         for (Map.Entry<Path, List<NameChange>> changes : directories) loseNames(changes.getValue(), random);
         int fate = random.nextInt(4);
         for (Map.Entry<Path, Content> file : contents.entrySet()) {
@@ -160,7 +158,7 @@ public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatche
             switch (change) {
                 case NameChange.Made(Path path) -> deleteAll(path);
                 case NameChange.Removed(Path path, Path file, Content content) -> {
-                    if (!Files.exists(path.getParent())) continue; // the directory is not there, so nothing is in it
+                    if (!Files.exists(path.getParent())) continue; // The parent directory was lost, and its contents with it.
                     if (file == null) Files.createDirectories(path);
                     else putBack(file, path, content);
                 }
@@ -180,7 +178,7 @@ public final class UnforcedDisk extends FaultInjectingDisk implements DiskWatche
     }
 
     private void loseBytes(Path path, Content content, int fate, Random random) throws IOException {
-        if (fate == 0) return; // all of it had made its way
+        if (fate == 0) return; // All writes reached the disk.
         byte[] now = Files.readAllBytes(path);
         byte[] before = Arrays.copyOf(now, (int) Math.max(content.forcedBytes, now.length));
         for (Overwritten part : content.unforced.reversed()) System.arraycopy(part.before, 0, before, (int) part.position, part.before.length);

@@ -12,12 +12,12 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** An open file or directory whose changes are told first. */
+/** A channel for a file or directory that reports each change to the watcher before making it. */
 final class WatchedChannel extends FileChannel {
 
     private final WatchedProvider provider;
     private final FileChannel real;
-    private volatile Path path; // follows the file
+    private volatile Path path; // Updated when the file is renamed.
     private final boolean directory;
 
     WatchedChannel(WatchedProvider provider, FileChannel real, Path path, boolean directory) {
@@ -59,7 +59,7 @@ final class WatchedChannel extends FileChannel {
 
     @Override
     public void force(boolean metadata) throws IOException {
-        // The real disk is not asked: the page cache outlives the process, and what a power cut leaves is the watcher's decision.
+        // No real fsync is needed. The page cache survives a process crash, and the watcher decides what survives a power failure.
         provider.make(directory ? new Change.ForceDirectory(path) : new Change.Force(path), () -> {});
     }
 
@@ -107,7 +107,7 @@ final class WatchedChannel extends FileChannel {
 
     @Override
     public long transferFrom(ReadableByteChannel source, long position, long count) {
-        throw new UnsupportedOperationException("the engine writes from buffers");
+        throw new UnsupportedOperationException("the engine writes only from buffers");
     }
 
     @Override
@@ -139,6 +139,6 @@ final class WatchedChannel extends FileChannel {
     }
 
     private static void readOnly(MapMode mode) {
-        if (mode != MapMode.READ_ONLY) throw new UnsupportedOperationException("writing through a mapping would pass the watcher by");
+        if (mode != MapMode.READ_ONLY) throw new UnsupportedOperationException("a writable mapping would bypass the watcher");
     }
 }

@@ -9,7 +9,7 @@ import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Set;
 
-/** The watched file system. {@link #path} is where to begin. */
+/** A file system that reports every change to a {@link DiskWatcher}. Use {@link #path} to create one. */
 public final class WatchedFiles extends FileSystem {
 
     final FileSystem real;
@@ -20,7 +20,7 @@ public final class WatchedFiles extends FileSystem {
         this.provider = new WatchedProvider(this, watcher);
     }
 
-    /** The same directory, seen through a file system of its own. */
+    /** Returns the given path on a new watched file system. */
     public static Path path(Path real, DiskWatcher watcher) {
         return new WatchedPath(new WatchedFiles(real.getFileSystem(), watcher), real.toAbsolutePath());
     }

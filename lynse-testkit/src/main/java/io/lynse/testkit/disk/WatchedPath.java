@@ -12,7 +12,7 @@ import java.nio.file.WatchService;
 import org.apache.lucene.util.Unwrappable;
 import org.jspecify.annotations.Nullable;
 
-/** A real path that leads to the watched file system. Lucene unwraps it where it maps a file, which changes nothing on disk. */
+/** Wraps a real path for the watched file system. Lucene unwraps it to memory-map a file, which changes nothing on disk. */
 final class WatchedPath implements Path, Unwrappable<Path> {
 
     private final WatchedFiles files;

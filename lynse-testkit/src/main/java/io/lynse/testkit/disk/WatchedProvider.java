@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Where the changes pass through. Reading is passed on as it is. */
+/** Routes all changes through the watcher. Reads go directly to the real file system. */
 final class WatchedProvider extends FileSystemProvider {
 
     private final WatchedFiles files;
@@ -40,7 +40,7 @@ final class WatchedProvider extends FileSystemProvider {
         this.watcher = watcher;
     }
 
-    /** A change that is made by a call. */
+    /** Performs a change on the real file system. */
     interface Call {
         void run() throws IOException;
     }
@@ -114,7 +114,7 @@ final class WatchedProvider extends FileSystemProvider {
     @Override
     public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
         Path real = real(directory);
-        if (Files.exists(real)) Files.createDirectory(real, attributes); // fails, as it should
+        if (Files.exists(real)) Files.createDirectory(real, attributes); // Throws FileAlreadyExistsException.
         make(new Change.MakeDirectory(real), () -> Files.createDirectory(real, attributes));
     }
 
@@ -128,7 +128,7 @@ final class WatchedProvider extends FileSystemProvider {
 
     @Override
     public void copy(Path from, Path to, CopyOption... options) {
-        throw new UnsupportedOperationException("the engine copies no files");
+        throw new UnsupportedOperationException("the engine does not copy files");
     }
 
     @Override

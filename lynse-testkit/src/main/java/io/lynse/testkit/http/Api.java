@@ -22,12 +22,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sends HTTP requests to one server, with no knowledge of what they mean. Thread-safe.
+ * A plain HTTP client for one server. Thread-safe.
  *
- * @param base    {@code http://host:port}
- * @param apiKey  sent as a bearer token; empty: none
- * @param timeout of one request
- * @param client  shared by all that trust the same certificates
+ * @param base {@code http://host:port}
+ * @param apiKey sent as a bearer token, or empty for none
+ * @param timeout the timeout of one request
+ * @param client shared by all instances that trust the same certificates
  */
 public record Api(String base, String apiKey, Duration timeout, HttpClient client) {
 
@@ -68,7 +68,7 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         return postJson(path, JSON.writeValueAsString(body));
     }
 
-    /** For bodies that no well-behaved writer would produce. */
+    /** Posts a raw JSON string, which may be malformed. */
     public ApiResponse postJson(String path, String body) throws IOException {
         return send("POST", path, Map.of("Content-Type", "application/json"), body.getBytes(StandardCharsets.UTF_8));
     }
@@ -77,12 +77,16 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         return send("POST", path, Map.of("Content-Type", "application/octet-stream"), body);
     }
 
-    /** A body that is too large to be held here; its length is announced. */
+    /** Posts a body that is too large to keep in memory, with a Content-Length header. */
     public ApiResponse postStream(String path, String contentType, Supplier<InputStream> body, long length) throws IOException {
         return send("POST", path, Map.of("Content-Type", contentType), BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(body), length));
     }
 
-    /** @throws IOException if there was no answer, so that the outcome of a write is unknown */
+    /**
+     * Sends a request.
+     *
+     * @throws IOException if there was no response, in which case the outcome of a write is unknown
+     */
     public ApiResponse send(String method, String path, Map<String, String> headers, byte[] body) throws IOException {
         return send(method, path, headers, method.equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
     }
@@ -92,11 +96,11 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         return new ApiResponse(response.statusCode(), response.headers(), response.body());
     }
 
-    /** Bytes of an answer that is too large to be held. */
+    /** Posts a request and returns the size of the response in bytes, without keeping the response in memory. */
     public long count(String path, Map<String, ?> body) throws IOException {
         var response = send("POST", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofString(JSON.writeValueAsString(body)), BodyHandlers.ofInputStream());
         try (InputStream answer = response.body()) {
-            if (response.statusCode() != 200) throw new AssertionError(path + " was answered " + response.statusCode());
+            if (response.statusCode() != 200) throw new AssertionError(path + " returned " + response.statusCode());
             return answer.transferTo(OutputStream.nullOutputStream());
         }
     }
@@ -141,7 +145,7 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
                 .findFirst().orElseThrow();
     }
 
-    /** The {@code params} of an answer that must be a success. */
+    /** Posts a request that must succeed, and returns the {@code params} of its response. */
     public JsonNode call(String path, Map<String, ?> body) throws IOException {
         return post(path, body).orFail(path).params();
     }

@@ -4,7 +4,7 @@ import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.JsonNode;
 
-/** One HTTP answer, as it came. */
+/** A raw HTTP response. */
 public record ApiResponse(int status, HttpHeaders headers, byte[] body) {
 
     public String text() {
@@ -19,18 +19,18 @@ public record ApiResponse(int status, HttpHeaders headers, byte[] body) {
         return json().path("params");
     }
 
-    /** The text of an error answer: of a JSON one its {@code error}, else the whole body. */
+    /** Returns the error message: the {@code error} key of a JSON body, or otherwise the whole body. */
     public String error() {
         return text().startsWith("{") ? json().path("error").asString("") : text();
     }
 
-    /** Whether the owners of the metadata had no leader for a moment, or it stood still: nothing is wrong with the request, and it may be sent again. */
+    /** Returns whether the request failed only because the metadata or the leading coordinator was briefly unavailable. Such a request can be retried. */
     public boolean undecided() {
         return (status == 503 || status == 504) && (error().contains("the cluster's metadata") || error().contains("no active coordinator leader"));
     }
 
     public ApiResponse orFail(String what) {
-        if (status != 200) throw new AssertionError(what + " was answered " + status + " " + text());
+        if (status != 200) throw new AssertionError(what + " returned " + status + " " + text());
         return this;
     }
 

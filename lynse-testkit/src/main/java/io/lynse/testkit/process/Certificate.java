@@ -9,13 +9,13 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.Map;
 
-/** One for 127.0.0.1 that is its own authority, in PEM files. */
+/** A self-signed certificate for 127.0.0.1 and its private key, as PEM files. */
 public record Certificate(Path certificate, Path privateKey) {
 
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final String ALIAS = "node";
 
-    /** Has the JDK make it. */
+    /** Generates a certificate with the JDK's keytool. */
     public static Certificate make(Path folder, String name) throws IOException {
         Path store = folder.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(
@@ -23,14 +23,14 @@ public record Certificate(Path certificate, Path privateKey) {
                 "-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1", "-validity", "2", "-keystore", store.toString(), "-storepass", new String(PASSWORD))
                 .redirectErrorStream(true).start();
         String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!Files.exists(store)) throw new IOException("keytool made no certificate: " + said);
+        if (!Files.exists(store)) throw new IOException("keytool failed to create a certificate: " + said);
         try {
             KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD);
             return new Certificate(
                     write(folder.resolve(name + ".crt"), "CERTIFICATE", keys.getCertificate(ALIAS).getEncoded()),
                     write(folder.resolve(name + ".key"), "PRIVATE KEY", keys.getKey(ALIAS, PASSWORD).getEncoded()));
         } catch (GeneralSecurityException unreadable) {
-            throw new IOException("what keytool made cannot be read", unreadable);
+            throw new IOException("cannot read the key store that keytool created", unreadable);
         }
     }
 
@@ -39,7 +39,7 @@ public record Certificate(Path certificate, Path privateKey) {
         return Files.writeString(file, "-----BEGIN " + kind + "-----\n" + lines + "\n-----END " + kind + "-----\n");
     }
 
-    /** Of a process that shows it, and believes that other one alone. */
+    /** Returns the environment of a process that presents this certificate and trusts only {@code authority}. */
     public Map<String, String> environment(Certificate authority) {
         return Map.of(
                 "LYNSE_JAVA_OPTS", LynseProcess.SHORT_LIVED, "LYNSE_TLS_CERTIFICATE", certificate.toString(), "LYNSE_TLS_PRIVATE_KEY", privateKey.toString(),

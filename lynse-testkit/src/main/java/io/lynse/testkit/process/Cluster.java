@@ -72,12 +72,12 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
-    /** Waits until every process answers and every group takes writes. */
+    /** Waits until every process is ready and every group accepts writes. */
     public Cluster awaitServing() {
         return awaitReady().awaitWritable();
     }
 
-    /** Writes the same few rows until it works; there are enough of them to fall into every group. */
+    /** Retries a write until it succeeds. It has enough rows to reach every group. */
     private Cluster awaitWritable() {
         await().atMost(SERVES_TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             boolean named = succeeds("/create_database", Map.of("database_name", "probe"))

@@ -17,11 +17,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds HTTP ports whose gRPC port (10000 above) is free too. Both lie below the range from which the system gives ports to
- * outgoing connections (32768 and up), so that none of those takes one between the look and the start.
+ * Finds free HTTP ports whose gRPC port (10000 higher) is also free. Both are below the ephemeral port range (32768 and up), so no outgoing connection can take one between the check and the node's start.
  *
- * <p>A port is given out once, and to one of all the JVMs that test on this machine at the same time: a lock on a file keeps it until that JVM
- * ends. Else another's node could take the port of one that is killed and not started again yet.
+ * <p>Each port is handed out once, across all test JVMs on the machine. A file lock reserves it until the JVM exits. Otherwise another test could take the port of a node that was killed and not yet restarted.
  */
 public final class FreePorts {
 
@@ -46,7 +44,7 @@ public final class FreePorts {
         return List.copyOf(found);
     }
 
-    /** Whether an HTTP port and the gRPC port that belongs to it can be listened on, now and until this JVM ends. */
+    /** Reserves an HTTP port and its gRPC port until this JVM exits. Returns false if either is unavailable. */
     public static synchronized boolean take(int port) {
         return keep(port) && keep(port + GRPC_OFFSET) && isFree(port) && isFree(port + GRPC_OFFSET);
     }
@@ -58,7 +56,7 @@ public final class FreePorts {
         return lock != null;
     }
 
-    /** @return null: another JVM has it */
+    /** Returns the lock for a port, or null if another JVM holds it. */
     private static @Nullable FileLock lock(int port) {
         try {
             Files.createDirectories(LOCKS);

@@ -16,13 +16,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * One run of {@code bin/lynse}. What it prints goes to a file that outlives the test. A process that a test forgets, or
- * whose test is itself killed, ends with the JVM of the tests.
- */
+/** One run of {@code bin/lynse}. Its output goes to a file that is kept after the test. A shutdown hook of the test JVM kills any process that is still running. */
 public final class LynseProcess implements AutoCloseable {
 
-    /** Bounds for a machine that does much else; a process that ends is noticed at once. */
+    /** The timeouts allow for a heavily loaded machine. A process exit is detected immediately. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(300);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(120);
     private static final int TAIL_LINES = 40;
@@ -30,11 +27,7 @@ public final class LynseProcess implements AutoCloseable {
     /** The launcher sizes memory from the machine. Tests set fixed sizes, so that they behave alike on every machine. */
     public static final String FIXED_MEMORY = "-Xmx512m -XX:MaxDirectMemorySize=2g";
 
-    /**
-     * A start costs a third of what it costs with the compiler and collector of a server, and nothing is compiled in advance for clients that never
-     * come; the demos and the containers have all that. Code has the room that it has there: with the little that the JVM gives the first compiler alone, the heap
-     * is collected whenever a part of that is full.
-     */
+    /** JVM options that cut the startup cost to a third: C1 only, the serial collector and no warm-up. The demos and the containers cover the production options. The code cache keeps its production size, because the small C1-only default would trigger a GC whenever part of it fills up. */
     public static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dlynse.warm-up=false "
             + FIXED_MEMORY;
 
@@ -56,14 +49,19 @@ public final class LynseProcess implements AutoCloseable {
 
     /**
      * Runs {@code bin/lynse ARGUMENTS}.
-     * @param folder    working directory, and the place of {@code NAME.log}, which is added to
-     * @param variables added to the environment, from which all LYNSE_ variables are taken away first
+     *
+     * @param folder the working directory; output is appended to {@code NAME.log} in it
+     * @param variables added to the environment, after all inherited LYNSE_ variables are removed
      */
     public static LynseProcess start(String name, Path folder, Map<String, String> variables, List<String> arguments) throws IOException {
         return start(name, folder, variables, List.of(), arguments);
     }
 
-    /** @param within words before the command, which must become that command: its process id is the node's */
+    /**
+     * Runs {@code bin/lynse ARGUMENTS} through a wrapper.
+     *
+     * @param within the wrapper command, which must exec the node so that both have the same process id
+     */
     static LynseProcess start(String name, Path folder, Map<String, String> variables, List<String> within, List<String> arguments) throws IOException {
         var command = new ArrayList<>(within);
         command.add(Repository.root().resolve("bin/lynse").toString());
@@ -91,7 +89,7 @@ public final class LynseProcess implements AutoCloseable {
         return new LynseProcess(name, process, output);
     }
 
-    /** Waits until the server says that it can serve; a process that ends instead fails the test with its last words. */
+    /** Waits until the server is ready. If the process exits instead, fails with the end of its output. */
     public void awaitReady(Api api) {
         await().atMost(START_TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
             assertAlive();
@@ -101,7 +99,7 @@ public final class LynseProcess implements AutoCloseable {
 
     /** Fails the test with the end of the output if the process has exited. */
     public void assertAlive() {
-        if (!process.isAlive()) throw new AssertionError(name + " ended with " + process.exitValue() + ":\n" + tail());
+        if (!process.isAlive()) throw new AssertionError(name + " exited with " + process.exitValue() + ":\n" + tail());
     }
 
     public static boolean answersReady(Api api) {
@@ -121,16 +119,16 @@ public final class LynseProcess implements AutoCloseable {
     }
 
     Duration cpu() {
-        return process.info().totalCpuDuration().orElseThrow(() -> new AssertionError(name + " has ended, or this system tells no processor time"));
+        return process.info().totalCpuDuration().orElseThrow(() -> new AssertionError(name + " has exited, or this system does not report CPU time"));
     }
 
-    /** SIGKILL: nothing is flushed, nobody is told. Returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.destroyForcibly();
         awaitExit();
     }
 
-    /** @param name without SIG */
+    /** Sends a signal, named without the SIG prefix. */
     public void signal(String name) throws IOException {
         Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start();
         try {
@@ -141,7 +139,7 @@ public final class LynseProcess implements AutoCloseable {
         }
     }
 
-    /** SIGTERM, as a service manager would. @return the exit code */
+    /** Sends SIGTERM, as a service manager would, and returns the exit code. */
     int stop() {
         return stop(STOP_TIMEOUT);
     }
@@ -159,7 +157,7 @@ public final class LynseProcess implements AutoCloseable {
     private int awaitExit(Duration timeout) {
         try {
             if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS))
-                throw new AssertionError(name + " did not end within " + timeout + ":\n" + tail());
+                throw new AssertionError(name + " did not exit within " + timeout + ":\n" + tail());
             return process.exitValue();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -167,7 +165,7 @@ public final class LynseProcess implements AutoCloseable {
         }
     }
 
-    /** Everything printed under this name so far, by earlier runs too. */
+    /** Returns all output under this name so far, including that of earlier runs. */
     public String output() {
         try {
             return Files.readString(output, StandardCharsets.UTF_8);

@@ -12,13 +12,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One node over all its runs: place, folder and flags stay, processes come and go. Not thread-safe. */
+/** One node across restarts. Its address, directory and flags stay the same. Not thread-safe. */
 public final class Node implements AutoCloseable {
 
     /**
-     * Where a node listens.
+     * The address on which a node listens.
      *
-     * @param within words before the command that starts it there; none on this machine's own network
+     * @param within the command prefix that enters the node's network namespace; empty for the host's network
      */
     public record Place(String host, int port, List<String> within) {
 
@@ -52,7 +52,7 @@ public final class Node implements AutoCloseable {
         this.variables = Map.copyOf(variables);
     }
 
-    /** A shard node, or a single server: the same thing. Its data lies in {@code FOLDER/data/NAME}. */
+    /** Returns a shard node, which is also a standalone server. Its data is in {@code DIRECTORY/data/NAME}. */
     public static Node shard(String name, int port, Path folder, String... flags) {
         return shard(name, Place.loopback(port), folder, flags);
     }
@@ -61,7 +61,7 @@ public final class Node implements AutoCloseable {
         return serving(name, place, folder, List.of("--data-dir", "./data/" + name), flags);
     }
 
-    /** A coordinator of the cluster that {@code FOLDER/cluster.json} describes. */
+    /** Returns a coordinator for the cluster in {@code DIRECTORY/cluster.json}. */
     public static Node coordinator(int port, Path folder, String... flags) {
         return coordinator(Place.loopback(port), folder, flags);
     }
@@ -70,7 +70,7 @@ public final class Node implements AutoCloseable {
         return serving("coordinator", place, folder, coordinating("./cluster_state.cache.json"), flags);
     }
 
-    /** One of several coordinators, with a cache of its own. */
+    /** Returns one of several coordinators, with its own cache file. */
     static Node coordinator(String name, int port, Path folder, String... flags) {
         return coordinator(name, Place.loopback(port), folder, flags);
     }
@@ -83,10 +83,10 @@ public final class Node implements AutoCloseable {
         return List.of("--role", "coordinator", "--cluster-config", "./cluster.json", "--cluster-state", cache);
     }
 
-    /** A node as a guide starts it: {@code lynse serve --port PORT ...}, words between blanks. */
+    /** Returns a node from a documented command line, such as {@code lynse serve --port PORT ...}. */
     public static Node asWritten(String command, Path folder) {
         List<String> words = List.of(command.strip().split("\\s+"));
-        if (!words.getFirst().equals("lynse")) throw new IllegalArgumentException("no lynse command: " + command);
+        if (!words.getFirst().equals("lynse")) throw new IllegalArgumentException("not a lynse command: " + command);
         int port = Integer.parseInt(words.get(words.indexOf("--port") + 1));
         return new Node("port-" + port, Place.loopback(port), folder, words.subList(1, words.size()), SHORT_LIVED);
     }
@@ -98,7 +98,7 @@ public final class Node implements AutoCloseable {
         return new Node(name, place, folder, arguments, SHORT_LIVED);
     }
 
-    /** The same node in another environment. */
+    /** Returns the same node with different environment variables. */
     public Node in(Map<String, String> environment) {
         return new Node(name, place, folder, arguments, environment);
     }
@@ -109,7 +109,7 @@ public final class Node implements AutoCloseable {
     }
 
     public Node start() throws IOException {
-        if (process != null && process.isAlive()) throw new IllegalStateException(name + " runs already");
+        if (process != null && process.isAlive()) throw new IllegalStateException(name + " is already running");
         process = LynseProcess.start(name, folder, variables, place.within, arguments);
         return this;
     }
@@ -147,7 +147,7 @@ public final class Node implements AutoCloseable {
         running().kill();
     }
 
-    /** SIGSTOP: it does nothing until {@link #resume}, and does not notice. */
+    /** Sends SIGSTOP. The process is frozen until {@link #resume}. */
     public void pause() throws IOException {
         running().signal("STOP");
     }
@@ -160,17 +160,17 @@ public final class Node implements AutoCloseable {
         return running().stop();
     }
 
-    /** Waits until it ends by itself. @return the exit code */
+    /** Waits for the process to exit and returns its exit code. */
     public int awaitExit() {
         return running().awaitExit();
     }
 
-    /** Processor time of the process since its start, user's and system's. */
+    /** Returns the user and system CPU time of the process since it started. */
     public Duration cpu() {
         return running().cpu();
     }
 
-    /** Everything printed by all runs. */
+    /** Returns the output of all runs. */
     public String output() {
         return running().output();
     }

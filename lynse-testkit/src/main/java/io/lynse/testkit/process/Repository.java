@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 
-/** Places in the working copy that is tested. */
+/** Paths in the working copy under test. */
 public final class Repository {
 
     private Repository() {}
@@ -17,14 +17,14 @@ public final class Repository {
         return Files.exists(working.resolve("bin/lynse")) ? working : working.resolveSibling("");
     }
 
-    /** An empty folder below {@code target/} that stays after the run, with the logs in it. */
+    /** Returns an empty directory under {@code target/}. It is kept after the run, with its logs. */
     public static Path freshFolder(String name) throws IOException {
         Path folder = root().resolve("lynse-cluster-tests/target/processes").resolve(name);
         deleteAll(folder);
         return Files.createDirectories(folder);
     }
 
-    /** One that does not exist is no error. */
+    /** Deletes a directory recursively, if it exists. */
     public static void deleteAll(Path folder) throws IOException {
         if (!Files.exists(folder)) return;
         try (var paths = Files.walk(folder)) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class FreePortsIT {
 
-    /** Finds a port, says which, and lives until it is killed. */
+    /** Reserves a port, prints it, and runs until it is killed. */
     static final class Other {
 
         private Other() {}
@@ -21,7 +21,7 @@ class FreePortsIT {
         }
     }
 
-    /** Nobody listens on it all the while. */
+    /** Nothing listens on the port during the test, so only the lock protects it. */
     @Test
     void aPortBelongsToTheJvmThatFoundItUntilThatEnds() throws IOException, InterruptedException {
         Process other = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.JsonNode;
 
-/** Requests that cannot be meant: each has a clear error, and leaves everything as it was; on one node and through a coordinator. */
+/** Checks that each invalid request gets a clear error and changes nothing, both on a single node and through a coordinator. */
 @ExtendWith(StandingServers.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BadInputE2E {
@@ -49,10 +49,12 @@ class BadInputE2E {
     }
 
     /**
-     * @param path   with its query
-     * @param body   JSON if it is text, else bytes
-     * @param status of the answer
-     * @param says   part of the error text
+     * One invalid request.
+     *
+     * @param path the path, including the query
+     * @param body a JSON string or a byte array
+     * @param status the expected HTTP status
+     * @param says an expected fragment of the error message
      */
     record Case(String name, String path, Object body, int status, String says) {
         @Override
@@ -91,16 +93,16 @@ class BadInputE2E {
             binary("NaN in a binary body", 1, new BinaryBody().vector(1, 2, 3, Float.NaN), 400, "finite"),
             binary("infinity in a binary body", 1, new BinaryBody().vector(1, 2, Float.NEGATIVE_INFINITY, 4), 400, "finite"),
             binary("a binary body that ends too early", 2, new BinaryBody().vector(1, 2, 3, 4).vector(1, 2, 3), 400, ""),
-            binary("a binary body with something left over", 1, new BinaryBody().vector(1, 2, 3, 4).vector(9), 400, ""),
+            binary("a binary body with trailing bytes", 1, new BinaryBody().vector(1, 2, 3, 4).vector(9), 400, ""),
             new Case("a binary body of another dimension", bulk("bulk_add_binary", 3, 1), new BinaryBody().vector(1, 2, 3).bytes(), 400, "Dimension mismatch: expected 4, got 3"),
             new Case("a binary query that ends too early", search(4), new BinaryBody().vector(1, 2, 3).bytes(), 400, "Expected 16 bytes, got 12"),
-            new Case("a binary query with something left over", search(4), new BinaryBody().vector(1, 2, 3, 4, 5).bytes(), 400, "Expected 16 bytes, got 20"),
+            new Case("a binary query with trailing bytes", search(4), new BinaryBody().vector(1, 2, 3, 4, 5).bytes(), 400, "Expected 16 bytes, got 20"),
             new Case("a binary query of another dimension", search(3), new BinaryBody().vector(1, 2, 3).bytes(), 400, "Dimension mismatch"),
             new Case("NaN in a binary query", search(4), new BinaryBody().vector(1, 2, 3, Float.NaN).bytes(), 400, "finite"));
 
     static final List<Case> RECORD_CASES = Stream.of("add", "upsert").flatMap(verb -> Stream.of(
             new Case(verb + ": fields that end too early", verb, recordBody(0, 1), 400, "Serialization error"),
-            new Case(verb + ": fields with something left over", verb, recordBody(1, 0), 400, "Serialization error"),
+            new Case(verb + ": fields with trailing bytes", verb, recordBody(1, 0), 400, "Serialization error"),
             new Case(verb + ": no ids", verb, new BinaryBody().vector(1, 2, 3, 4).bytes(), 400, ""))).toList();
 
     @ParameterizedTest(name = "{0}")
@@ -109,7 +111,7 @@ class BadInputE2E {
         for (Server server : Server.values()) assertRefused(server, bad);
     }
 
-    /** The record writes have one name on a node and another on the original's coordinator. */
+    /** As in LynseDB, the record writes have different routes on a node and on a coordinator. */
     @ParameterizedTest(name = "{0}")
     @FieldSource("RECORD_CASES")
     void aRecordBodyIsRefusedAndChangesNothing(Case bad) throws IOException {
@@ -118,7 +120,7 @@ class BadInputE2E {
         assertRefused(Server.COORDINATOR, new Case(bad.name(), bulk(name, 4, 1), bad.body(), bad.status(), bad.says()));
     }
 
-    /** The connection breaks in the middle of a body that would have been fine. */
+    /** The connection breaks in the middle of an otherwise valid body. */
     @ParameterizedTest
     @EnumSource
     void aBodyThatNeverArrivesChangesNothing(Server server) throws IOException {
@@ -132,7 +134,7 @@ class BadInputE2E {
                     + "Content-Length: " + body.length + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             socket.getOutputStream().write(body, 0, body.length - 4);
             socket.shutdownOutput();
-            // The answer, if any, or the end of the connection: either way the server is done with this request.
+            // After a response or the end of the stream, the server has finished with this request.
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)).doesNotStartWith("HTTP/1.1 200");
         }
 
@@ -144,12 +146,12 @@ class BadInputE2E {
         List<JsonNode> before = state(api);
 
         ApiResponse answer = bad.send(api);
-        // That a name is not there is said by the metadata alone.
+        // Only the metadata can confirm that a name does not exist, so retry while it is unavailable.
         for (int again = 0; answer.undecided() && again < 20; again++) answer = bad.send(api);
 
         assertThat(answer.status()).as("%s: %s", server, answer).isEqualTo(bad.status());
         assertThat(answer.error()).as("%s", server).isNotBlank().contains(bad.says());
-        assertThat(state(api)).as("%s: what is stored", server).isEqualTo(before);
+        assertThat(state(api)).as("%s: stored data", server).isEqualTo(before);
     }
 
     private Api api(Server server) {
@@ -159,7 +161,7 @@ class BadInputE2E {
         };
     }
 
-    /** All that a bad write could have changed. */
+    /** Returns everything that a bad write could have changed. */
     private static List<JsonNode> state(Api api) throws IOException {
         var state = new ArrayList<JsonNode>();
         state.add(api.get("/list_databases").orFail("list").params());
@@ -190,7 +192,7 @@ class BadInputE2E {
         return "/search_binary?database_name=bad&collection_name=rows&k=1&dim=" + dimension;
     }
 
-    /** One row with id 7 and fields, some bytes more or fewer. */
+    /** Encodes one row with id 7 and fields, with bytes appended or removed at the end. */
     private static byte[] recordBody(int more, int fewer) {
         byte[] body = new BinaryBody().vector(1, 2, 3, 4).id(7).fields(List.of(Map.of("a", 1))).bytes();
         return Arrays.copyOf(body, body.length + more - fewer);

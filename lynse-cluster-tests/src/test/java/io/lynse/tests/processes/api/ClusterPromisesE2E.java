@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** What holds for a client of a cluster whatever other clients do. */
+/** Checks the guarantees that a cluster gives a client, regardless of concurrent clients. */
 @ExtendWith(StandingServers.class)
 class ClusterPromisesE2E {
 
@@ -77,7 +77,7 @@ class ClusterPromisesE2E {
                 return ids;
             });
         }
-        // Somebody else takes ids that are about to be given: the generator must go round them.
+        // Another client inserts ids that are about to be generated. The generator must skip them.
         writers.add(() -> {
             var ids = new ArrayList<Long>();
             for (long id = 0; id < 2_000; id += 97) {
@@ -95,7 +95,7 @@ class ClusterPromisesE2E {
         assertThat(api.call("/collection_shape", ROWS).at("/shape/0").intValue()).isEqualTo(all.size());
     }
 
-    /** Adds rows that get their ids. @return those of the rows that are in: some, or none, where the metadata did not decide */
+    /** Adds rows with generated ids. Returns the ids of the rows that were written, which can be some or none if the metadata was unavailable. */
     private List<Long> given(int rows, byte[] body) throws IOException {
         ApiResponse answer = api.postBinary("/bulk_add_binary?database_name=promises&collection_name=rows&dim=2&return_ids=true&n_vectors=" + rows, body);
         if (answer.status() == 503 && answer.undecided()) return List.of();
@@ -130,7 +130,7 @@ class ClusterPromisesE2E {
         assertThat(search(10).get("ids")).isEmpty();
     }
 
-    /** The original loses the fields of some. */
+    /** In this scenario, LynseDB loses the fields of some rows. */
     @Test
     void ofAThousandFirstWritesAtOnceEveryRowIsThereWithItsFields() throws Exception {
         Map<String, Object> fresh = Map.of("database_name", "promises", "collection_name", "fresh");
@@ -139,7 +139,7 @@ class ClusterPromisesE2E {
         List<Callable<ApiResponse>> writers = new ArrayList<>();
         for (int row = 0; row < rows; row++) {
             Map<String, Object> add = RequestBodies.merge(fresh, Map.of("ids", List.of(row), "vectors", List.of(List.of(row, 1, 0)), "fields", List.of(Map.of("row", row))));
-            // Too many at once, or metadata that could not decide: both promise that nothing was written, else the next attempt finds its id taken.
+            // Retry after overload or unavailable metadata. Both guarantee that nothing was written; otherwise the retry would find its id taken.
             writers.add(() -> await().atMost(120, SECONDS).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50))
                     .until(() -> api.post("/add", add), answer -> answer.status() != 429 && !(answer.status() == 503 && answer.undecided())));
         }
@@ -151,7 +151,7 @@ class ClusterPromisesE2E {
             assertThat(items.at("/0/" + row + "/0").intValue()).isEqualTo(row);
             assertThat(items.at("/2/" + row + "/row").intValue()).isEqualTo(row);
         }
-        // A field says which row it is of, so a hundred at a time cannot hide one that another one stands for.
+        // Each row's field holds its id, so querying ranges of 100 still detects every missing or misplaced row.
         for (int from = 0; from < rows; from += 100) {
             String where = "row >= " + from + " AND row < " + (from + 100);
             JsonNode found = api.call("/query", RequestBodies.merge(fresh, Map.of("where", where, "return_ids_only", true))).get("result");
@@ -160,7 +160,7 @@ class ClusterPromisesE2E {
         assertThat(api.call("/collection_shape", fresh).get("shape")).isEqualTo(Api.JSON.readTree("[1000,3]"));
     }
 
-    /** A write that went past the coordinator would be in one member only. */
+    /** A write that bypassed the coordinator would exist on only one member. */
     @Test
     void aMemberTakesNoWritesOfItsOwn() throws IOException {
         api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of(1, 2), "vectors", List.of(List.of(1, 0), List.of(2, 0)))));
@@ -177,7 +177,7 @@ class ClusterPromisesE2E {
         assertThat(search(10).get("ids")).hasSize(2);
     }
 
-    /** Every way to change something, of what the member has and of what it never heard of. */
+    /** Sends every kind of change directly to a member, for both existing and unknown names. */
     private static List<ApiResponse> pastTheCoordinator(Api member) throws IOException {
         var answers = new ArrayList<ApiResponse>();
         answers.add(member.post("/create_database", Map.of("database_name", "past-the-coordinator")));
@@ -204,7 +204,7 @@ class ClusterPromisesE2E {
         return answers;
     }
 
-    /** Behind by nothing, once nobody writes: from the coordinator's probes of real nodes. */
+    /** Without writes, the coordinator's probes of real nodes must report zero lag. */
     @Test
     void everyMemberIsShownWithHowFarItIsBehind() throws IOException {
         api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of(1, 2, 3), "vectors", List.of(List.of(1, 0), List.of(2, 0), List.of(3, 0)))));

@@ -23,14 +23,14 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code Idempotency-Key} on a node and through a coordinator: repeats at the same time, after kill -9 of everything, with another body. */
+/** Tests {@code Idempotency-Key} on a node and through a coordinator: concurrent retries, retries after kill -9 of every process, and reuse of a key with a different body. */
 class IdempotencyE2E {
 
     private static final int ROWS = 40;
     private static final int CLIENTS = 6;
     private static final Map<String, Object> NAME = Map.of("database_name", "keyed", "collection_name", "rows");
 
-    /** The first answers, by key. */
+    /** The first response for each of the two keys. */
     private record Written(ApiResponse generated, ApiResponse named) {}
 
     @Test
@@ -86,7 +86,7 @@ class IdempotencyE2E {
         assertThat(rows(api)).isEqualTo(2 * ROWS + 2);
     }
 
-    /** Sends one request from several clients at the same time, whose answers must be equal. */
+    /** Sends the same request from several clients concurrently, and checks that all responses are equal. */
     private static ApiResponse sameTo(int clients, Callable<ApiResponse> request) throws InterruptedException, ExecutionException {
         try (var threads = Executors.newFixedThreadPool(clients)) {
             List<Future<ApiResponse>> answers = threads.invokeAll(Collections.nCopies(clients, request));

@@ -24,10 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The largest bodies of the wire contract through a coordinator and two groups, every process with a heap of 512 MB
- * ({@link LynseProcess#FIXED_MEMORY}). Each is done completely or refused with nothing written, and afterwards nobody holds anything or has run out of memory.
- */
+/** Sends the largest allowed request bodies through a coordinator to two groups. Every process has a 512 MB heap ({@link LynseProcess#FIXED_MEMORY}). Each request must either complete or be rejected with nothing written. Afterwards, no process may still hold request memory or have run out of memory. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeBodiesE2E {
@@ -37,7 +34,7 @@ class LargeBodiesE2E {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    /** As anybody starts them; the budget outside the heap takes one body of 512 MB at a time, however large the machine is. */
+    /** Default settings, except that the off-heap budget admits one 512 MB body at a time, regardless of the machine's size. */
     private static final Map<String, String> ENVIRONMENT = Map.of("LYNSE_HTTP_REQUEST_MEMORY", "900MB");
 
     private Cluster cluster;
@@ -83,7 +80,7 @@ class LargeBodiesE2E {
         assertEachIsDoneOrRefused(name, batches, batch -> write("/add_records_binary", name, batch));
     }
 
-    /** Half of each body is text, so that fields come as large as vectors. */
+    /** Half of each body is text, so the fields are as large as the vectors. */
     @Test
     void jsonBodiesOf256MegabytesAreDoneOrRefused() throws Exception {
         String name = collection("json", 160);

@@ -8,15 +8,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Rows whose vectors say which row they are, and the bodies that bring them.
+ * Generates rows whose vectors identify them, and the request bodies that write them.
  *
- * @param first id of the first row, of seven digits; the others follow
+ * @param first the id of the first row, which must have seven digits; the other ids are consecutive
  */
 record NumberedRows(int first, int count, int dimension) {
 
     private static final int DIGITS = 100_000;
 
-    /** Of a row's vector: the id, then what depends on the row and the component. */
+    /** Returns a component of a row's vector. Component 0 is the id, and the others are derived from the row and the component index. */
     float component(int place, int component) {
         return component == 0 ? first + place : digits(place, component) / (float) DIGITS;
     }
@@ -25,7 +25,7 @@ record NumberedRows(int first, int count, int dimension) {
         return DIGITS / 10 + (place * 31 + component * 7) % (DIGITS - DIGITS / 10);
     }
 
-    /** The vectors alone. */
+    /** Returns a binary body with only the vectors. */
     Streamed binary() {
         return new Streamed("application/octet-stream", (long) count * dimension * Float.BYTES, () -> IntStream.range(0, count).mapToObj(this::vector));
     }
@@ -36,7 +36,7 @@ record NumberedRows(int first, int count, int dimension) {
         return row.array();
     }
 
-    /** All of {@code /add}; each row with one field of a text of that length. */
+    /** Returns a complete {@code /add} body. Each row has one text field of the given length. */
     Streamed json(String database, String collection, int textLength) {
         byte[] field = ascii("{\"text\":\"" + "x".repeat(textLength) + "\"}");
         byte[][] between = {
@@ -54,7 +54,7 @@ record NumberedRows(int first, int count, int dimension) {
         return ascii(row.append(']').toString());
     }
 
-    /** One value per row, all of one length, with commas between. */
+    /** A comma-separated list with one value per row. All values have the same length. */
     private record Values(IntFunction<byte[]> value, int count, long size) {
         Stream<byte[]> pieces() {
             byte[] comma = ascii(",");

@@ -9,10 +9,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A body that is too large to be held: its pieces are made while it is sent.
+ * A request body that is too large to keep in memory. Its pieces are generated while it is sent.
  *
- * @param size   of all pieces, in bytes
- * @param pieces from the beginning, each time
+ * @param size the total size in bytes
+ * @param pieces supplies a new stream of all pieces on each call
  */
 record Streamed(String contentType, long size, Supplier<Stream<byte[]>> pieces) {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** {@code bin/lynse cluster adopt}: what a node held that ran by itself is found in the cluster. */
+/** Tests {@code bin/lynse cluster adopt}, which copies the data of a standalone node into a cluster. */
 @ExtendWith(StandingServers.class)
 class AdoptedNodeE2E {
 
@@ -77,7 +77,7 @@ class AdoptedNodeE2E {
         api.call("/build_index", with(Map.of("index_mode", "FLAT-L2")));
     }
 
-    /** @return what it printed */
+    /** Runs the command and returns its output. */
     private String adopt() throws IOException {
         Path folder = Repository.freshFolder("adopt");
         LynseProcess command = LynseProcess.start("adopt", folder, Map.of(), List.of("cluster", "adopt", node.base(), "--url", cluster.base()));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** "Rebuild a Stale Replica" of the operators' guide: a copy of the primary's data directory becomes that of a replica, while clients write. */
+/** Tests the documented way to rebuild a stale replica from a copy of the primary's data directory, while clients write. */
 class CopiedDirectoryE2E {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
@@ -54,7 +54,7 @@ class CopiedDirectoryE2E {
             replica.stop();
             group.awaitState(replica, "stale");
             snapshot(primary, replica.dataFolder());
-            awaitRequests(traffic, ROWS_BEFORE); // which the copy lacks
+            awaitRequests(traffic, ROWS_BEFORE); // writes that the copy does not have
 
             replica.start().awaitReady();
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
@@ -69,13 +69,13 @@ class CopiedDirectoryE2E {
                 adopted.start().awaitReady();
                 group.awaitState(adopted, "active");
                 assertThat(node(adopted).path("node_id").asString()).isNotEqualTo(node(primary).path("node_id").asString());
-                // The flag may stay: the next start finds nothing to adopt.
+                // The flag can remain set, because the next start finds nothing to adopt.
                 String id = node(adopted).path("node_id").asString();
                 adopted.stop();
                 adopted.start().awaitReady();
                 group.awaitState(adopted, "active");
                 assertThat(node(adopted).path("node_id").asString()).isEqualTo(id);
-                assertThat(adopted.output()).as("the log had all that the copy lacked").doesNotContain("copy replaced by fetched files");
+                assertThat(adopted.output()).as("the replica caught up from the log").doesNotContain("copy replaced by fetched files");
 
                 primary.kill();
                 group.awaitState(adopted, "primary");
@@ -86,7 +86,7 @@ class CopiedDirectoryE2E {
         }
     }
 
-    /** The owner of the cluster's metadata is the whole of group {@code sg1}. */
+    /** The metadata owner is the only member of group {@code sg1}. */
     @Tag("long")
     @Test
     void aCopyOfAnOwnerOfTheMetadataKeepsNoneOfIt() throws IOException {
@@ -131,7 +131,7 @@ class CopiedDirectoryE2E {
         return info().at("/shard_groups/0/nodes").valueStream().filter(node -> node.path("uri").asString().equals(wanted.uri())).findFirst().orElseThrow();
     }
 
-    /** As a snapshot of the disk has it: files copied one after the other do not fit together, and such a copy is filled anew. */
+    /** Copies the data directory atomically, like a disk snapshot. Files copied from a running node would be inconsistent, and the replica would then be rebuilt. */
     private static void snapshot(Node node, Path to) throws IOException {
         node.pause();
         try {
@@ -141,7 +141,7 @@ class CopiedDirectoryE2E {
         }
     }
 
-    /** As {@code cp -r} does it: what is dropped meanwhile is passed over. */
+    /** Copies a directory like {@code cp -r}, skipping files that are deleted concurrently. */
     private static void copy(Path from, Path to) throws IOException {
         Repository.deleteAll(to);
         Files.createDirectories(to);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
-/** A group of one member becomes one of two while it is written to, and its members come and go as an operator asks. */
+/** Tests the operator commands that change the members of a group, while clients write. The group starts with one member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupMembersE2E {
@@ -40,7 +40,7 @@ class GroupMembersE2E {
 
     @BeforeAll
     void start() throws IOException {
-        // A member that stands still for a moment is not replaced: each verb finds the group as the one before left it.
+        // Tolerate short stalls without a failover, so that each test finds the group as the previous one left it.
         group = new ReplicatedGroup("group-members", 1, "--health-failures", "10").start();
         first = group.member(0);
         second = Node.shard("second", FreePorts.find(1).getFirst(), group.folder()).start();
@@ -104,12 +104,12 @@ class GroupMembersE2E {
         var traffic = new Traffic(group.coordinator(), written);
         try (traffic) {
             await().atMost(PATIENCE).until(() -> traffic.requests() > 20 || !traffic.isAlive());
-            group.done("switchover", Map.of("group", "sg0")); // asked again after an answer was lost it switches back, so the next two say to whom
+            group.done("switchover", Map.of("group", "sg0")); // a retry after a lost response would switch back, so the next two switchovers name their target
             assertSwitchesOverTo(first);
             assertSwitchesOverTo(second);
         }
         assertThat(group.count(written)).isEqualTo(traffic.requests() / 2);
-        assertThat(group.promotions("switchover")).isPositive(); // one whose answer was lost is not counted
+        assertThat(group.promotions("switchover")).isPositive(); // a switchover whose response was lost is not counted
     }
 
     private void assertSwitchesOverTo(Node next) {
@@ -138,7 +138,7 @@ class GroupMembersE2E {
         first.kill();
         underLoad(() -> group.awaitState(first, "stale"));
         awaitTold("Replica becomes stale");
-        // What a firewall leaves of a node that forgot its second port.
+        // Simulates a firewall that lets only the node's HTTP port through.
         HttpServer httpAlone = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()), 0);
         httpAlone.createContext("/healthz", exchange -> {
             exchange.sendResponseHeaders(200, -1);
@@ -184,7 +184,7 @@ class GroupMembersE2E {
         assertThat(answer.error()).contains(words);
     }
 
-    /** No request fails meanwhile, and at the end all that was acknowledged is there. */
+    /** Runs the steps under load. No request may fail, and all acknowledged rows must exist afterwards. */
     private void underLoad(ReplicatedGroup.Steps steps) throws IOException {
         var traffic = new Traffic(group.coordinator(), rows);
         try (traffic) {

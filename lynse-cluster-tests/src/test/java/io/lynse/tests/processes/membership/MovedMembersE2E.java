@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members whose machines get other addresses and keep their disks: first a replica, then a primary that is alone. */
+/** Tests members that get a new address and keep their data: first a replica, then a primary without replicas. */
 class MovedMembersE2E {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
@@ -67,7 +67,7 @@ class MovedMembersE2E {
         }
     }
 
-    /** The restarted replica waits for the primary as its witness, so neither leads until the move. */
+    /** The restarted replica waits for the primary as its witness, so neither is promoted until the address is changed. */
     @Test
     void aPrimaryIsFollowedToItsNewAddressAfterTheWholeGroupRestarted() throws IOException {
         write();
@@ -88,7 +88,7 @@ class MovedMembersE2E {
         }
     }
 
-    /** The node as it is found on its disk, at another port. */
+    /** Returns the same node, with the same data directory, on another port. */
     private Node elsewhere(Node node) throws IOException {
         return Node.shard(node.name(), FreePorts.find(1).getFirst(), group.folder());
     }

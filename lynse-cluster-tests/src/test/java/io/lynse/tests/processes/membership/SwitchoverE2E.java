@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
-/** A group of two whose primary changes while clients write and read: as an operator asks, because it is stopped, because it is killed, and because its copy is damaged. */
+/** Changes the primary of a two-member group while clients write and read: by an operator's command, a shutdown, a kill, and data corruption. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class SwitchoverE2E {
@@ -32,7 +32,7 @@ class SwitchoverE2E {
     private static final int WARM_REQUESTS = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int OLD_ROWS = 20_000;
-    private static final int FIRST_OLD_ROW = 1_000_000; // above those of the traffic
+    private static final int FIRST_OLD_ROW = 1_000_000; // above the ids that the traffic writes
 
     private ReplicatedGroup group;
 
@@ -40,7 +40,7 @@ class SwitchoverE2E {
     void start() throws IOException {
         var environment = new HashMap<>(Node.SHORT_LIVED);
         environment.put("LYNSE_STOP_WAIT", "60s");
-        group = new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10").start(); // who stands still for a moment is not replaced
+        group = new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10").start(); // tolerate short stalls without a failover
     }
 
     @AfterAll
@@ -63,7 +63,7 @@ class SwitchoverE2E {
         assertThat(group.promotions("switchover")).isGreaterThanOrEqualTo(ROUNDS);
     }
 
-    /** As a StatefulSet is restarted: the primary is stopped as soon as the replica is ready, which says nothing of what it has missed. */
+    /** Mimics a rolling restart of a StatefulSet. The primary is stopped as soon as the replica is ready, although the replica may not have caught up. */
     @Test
     void aPrimaryThatIsStoppedWaitsForItsStaleReplicaHandsOverAndIsActiveAgainWhenItIsBack() throws IOException {
         underLoad("rolling", () -> {
@@ -97,7 +97,7 @@ class SwitchoverE2E {
         assertThat(group.promotions("silent")).isPositive();
     }
 
-    /** The very collection that was altered is written and read all the while. */
+    /** Clients write to and read from the corrupted collection throughout. */
     @Test
     void aPrimaryWhoseFileWasAlteredHandsOverAndIsFilledByItsSuccessor() throws IOException {
         Map<String, ?> altered = group.collection("altered");
@@ -111,7 +111,7 @@ class SwitchoverE2E {
         var traffic = new Traffic(group.coordinator(), altered);
         try (traffic) {
             underLoad("damaged", () -> {
-                await("a file was altered").atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> AlteredFile.largestOf(old.dataFolder().resolve("collections")));
+                await("a file is corrupted").atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> AlteredFile.largestOf(old.dataFolder().resolve("collections")));
                 group.awaitState(next, "primary");
                 await().atMost(PATIENCE).until(() -> old.output().substring(before).contains("copy replaced by fetched files"));
                 group.awaitState(old, "active");
@@ -122,21 +122,21 @@ class SwitchoverE2E {
         group.awaitSameRows(altered);
     }
 
-    /** What is acknowledged meanwhile is there at the end. */
+    /** Runs the steps under load, and checks that all acknowledged rows exist afterwards. */
     private void underLoad(String name, ReplicatedGroup.Steps steps) throws IOException {
         var clients = new ArrayList<Traffic>();
         var collections = new ArrayList<Map<String, ?>>();
         for (int i = 0; i < CLIENTS; i++) collections.add(group.collection(name + i));
         for (Map<String, ?> collection : collections) clients.add(new Traffic(group.coordinator(), collection));
         try {
-            // Code that has hardly run takes longer than a switchover does.
+            // Warm up first, because cold code is slower than a switchover.
             await().atMost(PATIENCE).until(() -> clients.stream().allMatch(client -> client.requests() >= WARM_REQUESTS || !client.isAlive()));
             steps.run();
         } finally {
             for (Traffic client : clients) client.close();
         }
         for (int i = 0; i < CLIENTS; i++) assertThat(group.count(collections.get(i))).isEqualTo(clients.get(i).requests() / 2);
-        System.out.printf("%s: %d requests, none failed, the longest waited %s%n", name,
+        System.out.printf("%s: %d requests, none failed, longest latencies %s%n", name,
                 clients.stream().mapToInt(Traffic::requests).sum(), List.copyOf(clients).stream().map(Traffic::longest).toList());
     }
 

@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Creates a database and drops it, one request after the other: each needs the owners of the cluster's metadata. */
+/** Repeatedly creates and drops a database. Each of these requests needs the metadata quorum. */
 final class ControlLoad implements AutoCloseable {
 
     private static final String DATABASE = "to_and_fro";
 
-    /** @param status 0: no answer */
+    /**
+     * A failed request.
+     *
+     * @param status the HTTP status, or 0 if there was no response
+     */
     record Failure(int status, String text) {}
 
     private final Api api;
-    private final List<Long> successes = new CopyOnWriteArrayList<>(); // nanoTime of each
+    private final List<Long> successes = new CopyOnWriteArrayList<>(); // completion times, from System.nanoTime
     private final List<Failure> failures = new CopyOnWriteArrayList<>();
     private final Thread thread;
     private volatile boolean enough;
@@ -56,7 +60,7 @@ final class ControlLoad implements AutoCloseable {
         return failures;
     }
 
-    /** The longest time without a success between the one before {@code since} and the last one. */
+    /** Returns the longest interval between consecutive successes that ends after {@code since}. */
     Duration longestGap(long since) {
         long longest = 0;
         long before = since;

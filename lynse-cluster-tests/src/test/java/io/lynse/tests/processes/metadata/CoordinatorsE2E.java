@@ -29,10 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The leading coordinator is put to sleep, killed, and stopped; another process takes its name. A lease lasts {@code -Dlynse.lease} seconds
- * (10: longer than a process may stand still). Prints how long things took; what is asserted leaves room for a machine that does much else.
- */
+/** Pauses, kills and stops the leading coordinator, and starts a second process with the same id. The lease lasts {@code -Dlynse.lease} seconds; the default of 10 is longer than any expected process stall. The tests print their timings, but the assertions allow for a heavily loaded machine. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CoordinatorsE2E {
@@ -82,15 +79,15 @@ class CoordinatorsE2E {
     void aLeaderThatSleptChangesNothingWhenItWakesUp() throws IOException {
         long before = leaseEpoch(second);
         first.pause();
-        // It is asked while it sleeps, and finds that in its ear when it wakes up.
+        // This request is sent while the process is paused, and is handled when it resumes.
         CompletableFuture<ApiResponse> late = CompletableFuture.supplyAsync(() -> create(first, "late"));
         Duration takeover = awaitLeadership(second);
-        print("leader paused: led after %d ms of a lease of %d", takeover.toMillis(), LEASE.toMillis());
+        print("leader paused: takeover after %d ms, with a lease of %d ms", takeover.toMillis(), LEASE.toMillis());
         second.api().decided("/create_database", Map.of("database_name", "meanwhile"));
         JsonNode led = info(second);
         first.resume();
         awaitRole(first, "standby");
-        // As any other request it is sent on to the one that leads.
+        // The deposed leader forwards it to the new leader, like any other request.
         assertThat(late.join().status()).as("%s", late.join()).isIn(200, 503);
         assertThat(isLeader(second)).isTrue();
         assertThat(leaseEpoch(second)).isEqualTo(before + 1);
@@ -101,7 +98,7 @@ class CoordinatorsE2E {
         await().atMost(PATIENCE).until(() -> first.output().contains("this coordinator leads no more"));
     }
 
-    /** The one that is left is the one that slept: no other has to be started. */
+    /** The remaining coordinator is the one that was paused, so no new one needs to be started. */
     @Test
     @Order(3)
     void whenTheLeaderIsKilledAStandbyLeadsAndDataRequestsGoOn() throws IOException {
@@ -113,7 +110,7 @@ class CoordinatorsE2E {
             second.kill();
             takeover = awaitLeadership(first);
         }
-        print("leader killed: led after %d ms of a lease of %d; %d data requests, none failed, the longest %d ms",
+        print("leader killed: takeover after %d ms, with a lease of %d ms; %d data requests, none failed, longest %d ms",
                 takeover.toMillis(), LEASE.toMillis(), traffic.requests(), traffic.longest().toMillis());
         assertThat(leaseEpoch(first)).isEqualTo(before + 1);
         assertThat(traffic.longest()).isLessThan(LEASE);
@@ -135,15 +132,15 @@ class CoordinatorsE2E {
         awaitLeadership(first);
         second = startCoordinator("c2-again", "c2");
         awaitRole(second, "standby");
-        await().atMost(PATIENCE).until(() -> !status(second).has("warning")); // the killed one of its name may live, for a lease
+        await().atMost(PATIENCE).until(() -> !status(second).has("warning")); // for one lease, the killed process with the same id may still count as alive
         long before = leaseEpoch(second);
         CompletableFuture<Integer> stopped = CompletableFuture.supplyAsync(first::stop);
         Duration takeover = awaitLeadership(second);
-        print("leader stopped: led after %d ms", takeover.toMillis());
+        print("leader stopped: takeover after %d ms", takeover.toMillis());
         assertThat(takeover).isLessThan(LEASE);
         assertThat(leaseEpoch(second)).isEqualTo(before + 1);
         assertThat(stopped.join()).isIn(0, 143);
-        awaitRole(second, "single"); // it said that it goes
+        awaitRole(second, "single"); // the stopped coordinator announced its shutdown
     }
 
     @Tag("long")
@@ -160,17 +157,17 @@ class CoordinatorsE2E {
         second.kill();
         awaitLeadership(first);
         assertThat(isLeader(twin)).isFalse();
-        await().atMost(PATIENCE).until(() -> status(twin).at("/leader/leader_uri").asString().equals(first.uri())); // each hears of it by itself
+        await().atMost(PATIENCE).until(() -> status(twin).at("/leader/leader_uri").asString().equals(first.uri())); // each coordinator learns of the new leader independently
         twin.api().decided("/create_database", Map.of("database_name", "by_the_twin"));
-        // It was dead, and not only silent: now there is one process of that id.
+        // The killed process is dead, not just unresponsive, so only one process has this id.
         first.kill();
         awaitLeadership(twin);
         assertThat(status(twin).has("warning")).isFalse();
         long before = leaseEpoch(twin);
         twin.kill();
         twin.start().awaitReady();
-        // Its cache says that the one before is dead, so it has led since before it answered.
-        print("the only coordinator killed and started again: it leads, %b, when it is ready", isLeader(twin));
+        // Its cache shows that its predecessor is dead, so it becomes the leader before it reports ready.
+        print("only coordinator killed and restarted: leader when ready: %b", isLeader(twin));
         awaitLeadership(twin);
         assertThat(leaseEpoch(twin)).isEqualTo(before + 1);
         assertThat(status(twin).has("warning")).isFalse();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A thousand collections, each with a table of 4,096 buckets, created by several clients at once; then a coordinator that knows nothing yet. */
+/** Several clients concurrently create 1,000 collections with 4,096 buckets each. Then a new coordinator starts without a cache. */
 @Tag("long")
 class ManyCollectionsE2E {
 

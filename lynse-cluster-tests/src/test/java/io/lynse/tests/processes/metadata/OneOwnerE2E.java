@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** One node keeps the metadata and no rows, two groups of one node keep the rows. The owner loses its disk; others are made owners, and it alone again. */
+/** A cluster with a single metadata owner that stores no rows, and two single-node groups. Tests the loss of the owner's disk, and changing from one owner to three and back. */
 @Tag("long")
 class OneOwnerE2E {
 
@@ -118,7 +118,7 @@ class OneOwnerE2E {
                 .until(() -> coordinator.api().post("/create_database", Map.of("database_name", database)).status() == 200);
     }
 
-    /** How the command ended. */
+    /** The exit code and output of a command. */
     private record Ended(int code, String output) {}
 
     private Ended recover(String... more) throws IOException {

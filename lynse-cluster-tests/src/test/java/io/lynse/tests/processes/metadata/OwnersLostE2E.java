@@ -32,10 +32,9 @@ import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Three owners of the metadata that keep no rows, a group of one node that keeps all of them, and a coordinator. The owners are killed: one, two, all;
- * one loses its disk.
- * How long it took is printed; the bars are 3 s without a control request when one is lost, 3 s to a clear refusal when two are, and 15 s from the
- * start of all three to the first request. What is asserted leaves room for a busy machine, and is still far below a request's deadline.
+ * A cluster with three metadata owners that store no rows, one single-node group and a coordinator. The tests kill one, two and all owners, and wipe the disk of one.
+ *
+ * <p>The tests print their timings. The targets are a gap of at most 3 s in control requests after losing one owner, an explicit rejection within 3 s after losing two, and a first successful request within 15 s of restarting all three. The assertions allow for a busy machine, but stay far below the request deadline.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -116,7 +115,7 @@ class OwnersLostE2E {
             long took = millisSince(asked);
             System.out.printf("two of three owners lost: %d after %d ms: %s%n", answer.status(), took, answer.text());
             assertThat(took).isLessThan(REFUSAL_MAX.toMillis());
-            // What the leader had put into its log before it noticed may still come to pass.
+            // A proposal that the leader logged before it noticed the lost quorum may still be committed later.
             assertThat(answer.status()).isIn(i == 0 ? List.of(503, 504) : List.of(503));
             assertThat(answer.error()).contains(lost.getFirst().uri(), lost.getLast().uri());
             if (i > 0) Troubleshooting.assertTold("Metadata owner is unreachable", answer.error());
@@ -202,7 +201,7 @@ class OwnersLostE2E {
         return await().atMost(PATIENCE).until(() -> describe(owner), Optional::isPresent).orElseThrow();
     }
 
-    /** Empty: it did not answer in time. */
+    /** Returns the owner's status, or empty if it did not respond in time. */
     private static Optional<OwnerReport> describe(Node owner) {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", GrpcPort.of(owner.port())).usePlaintext().build();
         try {

@@ -21,22 +21,21 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each alert fires in its own fault and is over afterwards: a real Prometheus with our rules, their times made short, watches a cluster to which that
- * happens. {@code mvn -Palerts verify}; promtool tests the times themselves ({@link MonitoringE2E}).
- */
+/** Checks that each alert fires during its fault and resolves afterwards. A real Prometheus monitors the cluster with our rules, with shortened durations. Run it with {@code mvn -Palerts verify}. {@link MonitoringE2E} tests the real durations with promtool. */
 class AlertsRun {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final Duration LOOK = Duration.ofMillis(500);
 
-    /** Alerts that no fault from outside causes, and why. */
+    /** The alerts that no external fault can trigger, with the reason. */
     private static final Map<String, String> NOT_HERE = Map.of("LynseMembersDiffer",
-            "nothing from outside writes a wrong row under a right checksum; DivergenceIT plants one in a replica, and alerts-test.yaml tries the rule");
+            "no external fault writes a wrong row with a valid checksum; DivergenceIT injects one into a replica, and alerts-test.yaml tests the rule");
 
     /**
-     * @param meanwhile done again at every look until all its alerts have fired
-     * @param after     ends the fault
+     * A fault and the alerts that it must trigger.
+     *
+     * @param meanwhile repeated at every poll until all of the alerts have fired
+     * @param after ends the fault
      */
     private record Fault(String what, List<String> alerts, ReplicatedGroup.Steps begin, ReplicatedGroup.Steps meanwhile, ReplicatedGroup.Steps after) {}
 
@@ -53,7 +52,7 @@ class AlertsRun {
                     .as("every alert has its fault").containsExactlyInAnyOrderElementsOf(rules.alerts());
             for (Fault fault : faults) befall(cluster, prometheus, fault);
         }
-        System.out.println("| alert | fault | fired after | was over after |\n|---|---|---|---|");
+        System.out.println("| alert | fault | fired after | resolved after |\n|---|---|---|---|");
         told.values().forEach(System.out::println);
         NOT_HERE.forEach((alert, reason) -> System.out.println("skipped: " + alert + ": " + reason));
         System.out.println(told.size() - failed.size() + " passed, " + failed.size() + " failed, " + NOT_HERE.size() + " skipped");
@@ -78,14 +77,14 @@ class AlertsRun {
                         () -> pause(paused, cluster.loner(), cluster.replica()), nothing, resume),
                 new Fault("the leading coordinator hangs", List.of("LynseCoordinatorDown", "LynseLeaderChanged"), () -> pause(paused, cluster.leader()), nothing, resume),
                 new Fault("all coordinators hang", List.of("LynseNoCoordinator"), () -> pause(paused, cluster.standby(), cluster.leader()), nothing, resume),
-                new Fault("a replica's copy is given up, and its primary's files come slowly", List.of("LynseCopyGivenUp", "LynseReplicaLags"),
+                new Fault("a replica is rebuilt from a throttled snapshot", List.of("LynseCopyGivenUp", "LynseReplicaLags"),
                         () -> cluster.rebuild(cluster.replica()), cluster::writeARow, nothing),
-                new Fault("a byte of the catalog was altered", List.of("LynseCopyDamaged", "LynseShardNotReady"),
+                new Fault("a byte of the catalog is corrupt", List.of("LynseCopyDamaged", "LynseShardNotReady"),
                         () -> cluster.restartLoner(() -> cluster.flip("catalog"), Map.of()), nothing, () -> cluster.healLoner(() -> cluster.flip("catalog"))),
-                new Fault("a byte of a collection was altered, and the disk is below its soft mark", List.of("LynseCollectionUnavailable", "LynseDiskLow"),
+                new Fault("a byte of a collection is corrupt, and free disk space is below the soft limit", List.of("LynseCollectionUnavailable", "LynseDiskLow"),
                         () -> cluster.restartLoner(() -> cluster.flip("segments_"), marks("900TB", "1MB")), nothing,
                         () -> cluster.healLoner(() -> cluster.flip("segments_"))),
-                new Fault("the disk is below its hard mark", List.of("LynseDiskFull"),
+                new Fault("free disk space is below the hard limit", List.of("LynseDiskFull"),
                         () -> cluster.restartLoner(nothing, marks("900TB", "800TB")), nothing, () -> cluster.healLoner(nothing)));
     }
 
@@ -100,11 +99,11 @@ class AlertsRun {
         return Map.of("LYNSE_DISK_SOFT_FREE", soft, "LYNSE_DISK_HARD_FREE", hard);
     }
 
-    /** None of its alerts fires before, all do meanwhile, none afterwards. */
+    /** Checks that the fault's alerts are inactive before it, fire during it, and resolve after it. */
     private void befall(WatchedCluster cluster, Prometheus prometheus, Fault fault) throws IOException {
-        await("the cluster is well before: " + fault.what()).atMost(PATIENCE).pollInterval(LOOK).ignoreExceptionsInstanceOf(IOException.class).until(cluster::isWell);
+        await("the cluster is healthy before: " + fault.what()).atMost(PATIENCE).pollInterval(LOOK).ignoreExceptionsInstanceOf(IOException.class).until(cluster::isWell);
         var left = new TreeSet<>(fault.alerts());
-        await("none fires before: " + fault.what()).atMost(PATIENCE).pollInterval(LOOK).until(() -> firing(prometheus).stream().noneMatch(left::contains));
+        await("no alert fires before: " + fault.what()).atMost(PATIENCE).pollInterval(LOOK).until(() -> firing(prometheus).stream().noneMatch(left::contains));
         System.out.println(fault.what());
         var fired = new TreeMap<String, Double>();
         fault.begin().run();
@@ -118,7 +117,7 @@ class AlertsRun {
         var over = new TreeMap<String, Double>();
         var still = new TreeSet<>(fired.keySet());
         look(still, () -> {
-            if (!prometheus.reachesAll()) return; // of a node that is not up yet nothing is told
+            if (!prometheus.reachesAll()) return; // a node that is not up yet reports no metrics, which would look like a resolved alert
             Set<String> now = firing(prometheus);
             for (String alert : List.copyOf(still)) {
                 if (now.contains(alert)) continue;

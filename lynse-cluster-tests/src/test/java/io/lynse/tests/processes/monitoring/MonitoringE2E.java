@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import tools.jackson.databind.JsonNode;
 
-/** Alerts and dashboards ask for what a running cluster says, scraped with its keys. Promtool and Prometheus come by {@code .ci/tools}. */
+/** Checks the alerts and dashboards against the metrics of a running cluster that requires API keys. {@code .ci/tools} installs promtool and Prometheus. */
 @TestInstance(Lifecycle.PER_CLASS)
 class MonitoringE2E {
 
@@ -76,7 +76,7 @@ class MonitoringE2E {
         assertThat(asked).hasSizeGreaterThan(30).isSubsetOf(said);
     }
 
-    /** {@code promtool check} and {@code promtool test}: each alert fires in its fault, and neither before nor afterwards. */
+    /** Runs {@code promtool check} and {@code promtool test}. Each alert must fire during its fault, and neither before nor after. */
     @Test
     void everyAlertFiresInItsFaultAlone() throws IOException {
         String promtool = Prometheus.program("promtool");
@@ -88,7 +88,7 @@ class MonitoringE2E {
         assertThat(matches(Pattern.compile("- name: (\\w+)"), Files.readString(tests))).as("each has a test").containsExactlyInAnyOrderElementsOf(alerts);
     }
 
-    /** A real Prometheus with keys from files: all targets are up, all rules and all expressions of dashboards can be evaluated. */
+    /** Runs a real Prometheus that reads its keys from files. All targets must be up, and all rules and dashboard expressions must evaluate. */
     @Test
     void prometheusScrapesTheCluster() throws IOException {
         try (var prometheus = Prometheus.start(configuration())) {
@@ -136,7 +136,7 @@ class MonitoringE2E {
         }
     }
 
-    /** Names of metrics in a text. A summary and a histogram go by the names of their parts, as Prometheus stores them. */
+    /** Returns the metric names in a text. Summaries and histograms appear under the names of their series, as Prometheus stores them. */
     private static Set<String> metrics(String text) {
         return new TreeSet<>(METRIC.matcher(text).results().map(MatchResult::group).toList());
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** A real Prometheus, as {@code .ci/tools} fetches it. */
+/** A real Prometheus process. {@code .ci/tools} installs the program. */
 public final class Prometheus implements AutoCloseable {
 
     private final Process process;
@@ -27,7 +27,7 @@ public final class Prometheus implements AutoCloseable {
         this.api = api;
     }
 
-    /** @param configuration its file; data and log are put beside it */
+    /** Starts Prometheus with a configuration file. Its data and log go to the same directory. */
     static Prometheus start(Path configuration) throws IOException {
         int port = FreePorts.find(1).getFirst();
         Path log = configuration.resolveSibling("prometheus.log");
@@ -36,23 +36,23 @@ public final class Prometheus implements AutoCloseable {
         return new Prometheus(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start(), Api.at(port));
     }
 
-    /** @return the path to a program of its package. Skips the test where it is missing, and fails it with CI=true. */
+    /** Returns the path of a program of the Prometheus package. If it is missing, skips the test, or fails it with CI=true. */
     public static String program(String name) {
         String found = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(folder -> Path.of(folder, name)).filter(Files::isExecutable)
                 .findFirst().map(Path::toString).orElse("");
-        assumeTrue(!found.isEmpty() || "true".equals(System.getenv("CI")), name + " is not on the PATH: .ci/tools gets it");
-        assertThat(found).as("%s on the PATH: .ci/tools gets it", name).isNotEmpty();
+        assumeTrue(!found.isEmpty() || "true".equals(System.getenv("CI")), name + " is not on the PATH; run .ci/tools to install it");
+        assertThat(found).as("%s on the PATH; run .ci/tools to install it", name).isNotEmpty();
         return found;
     }
 
-    /** @return the {@code data} of its answer */
+    /** Calls the Prometheus API and returns the {@code data} of the response. */
     JsonNode get(String path) throws IOException {
         JsonNode answer = Api.JSON.readTree(api.get(path).text());
         assertThat(answer.at("/status").asString()).as("%s: %s", path, answer).isEqualTo("success");
         return answer.path("data");
     }
 
-    /** Whether no scrape failed for long enough that every rule saw what the targets say now. */
+    /** Returns whether all recent scrapes succeeded, so that every rule has seen the targets' current metrics. */
     boolean reachesAll() throws IOException {
         JsonNode least = get("/api/v1/query?query=" + URLEncoder.encode("min(min_over_time(up[4s]))", StandardCharsets.UTF_8));
         return least.at("/result/0/value/1").asString().equals("1");

@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * The rules of {@code alerts.yaml} with every time in them made short, so that a test can wait until they fire and until they are over.
+ * The rules of {@code alerts.yaml} with all durations shortened, so that a test can wait for alerts to fire and resolve.
  *
- * @param alerts their names
- * @param text   a rules file for Prometheus
+ * @param alerts the alert names
+ * @param text a rules file for Prometheus
  */
 record QuickRules(List<String> alerts, String text) {
 

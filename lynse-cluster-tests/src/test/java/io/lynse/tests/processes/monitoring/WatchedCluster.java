@@ -24,17 +24,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The smallest cluster in which everything can fail that alerts tell of: {@code sg0} with a replica, {@code sg1} with one node, whose files and disk
- * are to suffer, all three owners of the metadata, and two coordinators. Its members copy files slowly and its coordinators have little memory for requests.
- */
+/** The smallest cluster in which every alert can be triggered. It has {@code sg0} with a replica, {@code sg1} with a single node that gets the file and disk faults, and two coordinators. All three shard nodes are metadata owners. Rebuilds are throttled, and the coordinators have little request memory. */
 final class WatchedCluster implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final Map<String, Object> ROWS = Map.of("database_name", "watched", "collection_name", "rows");
     private static final int DIM = 1024;
     private static final int LARGE_ROWS = 768; // 3 MiB
-    private static final int LARGE_WRITES = 4; // so that a copy of half of it takes six seconds at least
+    private static final int LARGE_WRITES = 4; // so that a rebuild of one group's half takes at least six seconds
     private static final int AT_ONCE = 8;
 
     private final Cluster cluster;
@@ -55,7 +52,7 @@ final class WatchedCluster implements AutoCloseable {
         return this;
     }
 
-    /** What Prometheus is told: whom to ask, and which rules. */
+    /** Writes the Prometheus configuration for this cluster and these rules, and returns its path. */
     Path scrapedWith(QuickRules rules) throws IOException {
         Files.writeString(cluster.folder().resolve("rules.yaml"), rules.text());
         return Files.writeString(cluster.folder().resolve("prometheus.yml"), """
@@ -75,7 +72,7 @@ final class WatchedCluster implements AutoCloseable {
         return cluster.api();
     }
 
-    /** The member that leads {@code sg0} now. */
+    /** Returns the current primary of {@code sg0}. */
     Node primary() throws IOException {
         String uri = group().path("primary").asString();
         return cluster.members(0).stream().filter(node -> node.uri().equals(uri)).findFirst().orElseThrow();
@@ -91,7 +88,7 @@ final class WatchedCluster implements AutoCloseable {
         return cluster.node("c");
     }
 
-    /** The coordinator that leads. For a moment none does, when that one stood still. */
+    /** Waits for a leading coordinator and returns it. After the leader stalls, there is briefly none. */
     Node leader() {
         return await().atMost(PATIENCE).until(() -> cluster.coordinators().stream().filter(CoordinatorStatus::isLeader).findFirst(), Optional::isPresent).orElseThrow();
     }
@@ -113,12 +110,12 @@ final class WatchedCluster implements AutoCloseable {
         await().atMost(PATIENCE).until(() -> api().post("/cluster/rebuild", Map.of("group", "sg0", "uri", replica.uri())).status() == 200);
     }
 
-    /** A replica that does not get it is no longer active. */
+    /** Writes asynchronously. A replica that misses the write leaves the in-sync set. */
     void writeARow() {
         Future<?> _ = clients.submit(() -> api().post("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of("a", "b", "c", "d"), "vectors", Collections.nCopies(4, new float[DIM])))));
     }
 
-    /** Clients that write and search at the same time, and go on whatever they are told. */
+    /** Starts concurrent writes and searches, and ignores their results. */
     void clientsTry() {
         for (int i = 0; i < AT_ONCE; i++) {
             Future<?> _ = clients.submit(() -> api().post("/search", RequestBodies.merge(ROWS, Map.of("vector", new float[DIM]))));
@@ -130,20 +127,20 @@ final class WatchedCluster implements AutoCloseable {
         return api().postBinary("/bulk_add_binary?database_name=watched&collection_name=rows&dim=" + DIM + "&n_vectors=" + LARGE_ROWS, new byte[LARGE_ROWS * DIM * Float.BYTES]).status();
     }
 
-    /** Starts {@link #loner} again without the settings of {@link #restartLoner}. */
+    /** Restarts {@link #loner} with default settings and waits until it is ready. */
     void healLoner(ReplicatedGroup.Steps whileStopped) throws IOException {
         restartLoner(whileStopped, Map.of());
         loner().awaitReady();
     }
 
-    /** Stops {@link #loner} and starts it again with other settings. It may be unable to serve. */
+    /** Restarts {@link #loner} with other settings. It may never become ready. */
     void restartLoner(ReplicatedGroup.Steps whileStopped, Map<String, String> settings) throws IOException {
         if (loner().isAlive()) loner().stop();
         whileStopped.run();
         cluster.reconfigure(loner().name(), settings).start();
     }
 
-    /** Alters one byte of a file in the data directory of {@link #loner}; once more, and it is as before. */
+    /** Flips one bit of a file in the data directory of {@link #loner}. A second call restores it. */
     void flip(String name) throws IOException {
         Path file;
         try (Stream<Path> files = Files.walk(loner().dataFolder())) {

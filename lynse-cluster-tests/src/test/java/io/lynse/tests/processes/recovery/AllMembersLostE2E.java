@@ -23,10 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/**
- * All three members of a group are killed, each one when it leads, with a write before each kill: A misses two, B one, and C has all. They come back in
- * every order, and the group goes on with what C has.
- */
+/** Kills all three members of a group, each while it is the primary, with a write before each kill. A misses two writes, B misses one, and C has all. The members restart in every order, and the group must continue with C's data. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class AllMembersLostE2E {
@@ -41,7 +38,7 @@ class AllMembersLostE2E {
 
     @BeforeAll
     void start() throws IOException {
-        // A write waits for a member that restarts, for longer than this test needs to know that none may lead.
+        // Shorten the time for which a write waits for a restarting member. The test only needs to see that no member can be promoted.
         group = new ReplicatedGroup("all-members-lost", SIZE, "--request-timeout-secs", "4").start();
         rows = group.collection("rows");
         GroupRows keepers = GroupRows.of(group.api(), "db", "rows");
@@ -54,7 +51,7 @@ class AllMembersLostE2E {
         group.close();
     }
 
-    @ParameterizedTest(name = "back in the order {0}")
+    @ParameterizedTest(name = "restart order {0}")
     @ValueSource(strings = {"ABC", "ACB", "BAC", "BCA", "CAB", "CBA"})
     void goesOnWithWhoeverHasAll(String order) throws IOException {
         List<Node> killed = killInTurn();
@@ -70,7 +67,7 @@ class AllMembersLostE2E {
         assertThat(read()).isEqualTo(written);
     }
 
-    /** @return the members in the order in which they led and were killed */
+    /** Kills each member while it is the primary. Returns the members in that order. */
     private List<Node> killInTurn() throws IOException {
         for (int i = 0; i < SIZE; i++) group.awaitState(group.member(i), "primary", "active");
         var killed = new ArrayList<Node>();

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A group whose primary is gone while its replica, which had given up its own copy, was still taking files. */
+/** The primary of a group dies while its only replica is still being rebuilt. */
 class DamagedLastCopyE2E {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int DIMENSION = 1024;
-    private static final int ROWS = 4_000; // at a megabyte per second the copy takes longer than a kill
+    private static final int ROWS = 4_000; // at 1 MB/s, the rebuild is still running when the primary is killed
 
     private ReplicatedGroup group;
     private Node primary;
@@ -60,7 +60,7 @@ class DamagedLastCopyE2E {
         group.done("rebuild", Map.of("group", "sg0", "uri", replica.uri()));
         String labels = "{group=\"sg0\",node=\"" + replica.uri() + "\"}";
         double done = await().atMost(PATIENCE).until(() -> group.api().metric("lynse_replication_files_bytes_done" + labels), bytes -> bytes > 0);
-        assertThat(group.api().metric("lynse_replication_files_bytes" + labels)).as("all that is to be copied").isGreaterThan(done);
+        assertThat(group.api().metric("lynse_replication_files_bytes" + labels)).as("total bytes to fetch").isGreaterThan(done);
         JsonNode progress = group.api().clusterInfo().at("/shard_groups/0/nodes/1/catch_up");
         assertThat(progress.path("phase").asString()).isEqualTo("fetching");
         assertThat(progress.path("bytes_done").asLong()).isBetween((long) done, progress.path("bytes_total").asLong());

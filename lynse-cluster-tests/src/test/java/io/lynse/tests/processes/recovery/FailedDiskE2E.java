@@ -16,13 +16,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A primary's disk refuses what is written: another member leads, and the process ends, so that whoever supervises it brings it back. */
+/** Writes to a primary's disk fail. Another member must be promoted, and the process must exit so that its supervisor restarts it. */
 class FailedDiskE2E {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int EXIT_CODE = 4;
     private static final int DIMENSION = 1024;
-    private static final int ROWS_AT_ONCE = 500; // 2 MB
+    private static final int ROWS_AT_ONCE = 500; // 2 MB per batch
 
     private int tried;
     private int written;
@@ -40,7 +40,7 @@ class FailedDiskE2E {
 
             Path log = first.dataFolder().resolve("log");
             Path away = first.dataFolder().resolveSibling("log-of-" + first.name());
-            Files.move(log, away); // its next segment cannot be made
+            Files.move(log, away); // creating the next log segment will fail
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
                 write(group);
                 return group.state(second).equals("primary");

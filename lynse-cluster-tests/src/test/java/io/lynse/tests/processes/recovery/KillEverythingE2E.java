@@ -28,10 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Everything is killed in the middle of an ingest over several connections, and started again on the same folders. The
- * kill points follow each other on one cluster, so that each also finds what the earlier ones left.
- */
+/** Kills all processes during an ingest over several connections, and restarts them on the same directories. The kill points share one cluster, so each also verifies the data of the earlier ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KillEverythingE2E {
 
@@ -41,21 +38,21 @@ class KillEverythingE2E {
     private static final int ALL_ROWS = 1_000_000;
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-    /** What clients wait for a group that is away. They are waited for before it is started again. */
+    /** How long a request waits for an unavailable group. The test waits for its clients before it restarts the nodes. */
     private static final String REQUEST_SECONDS = "10";
 
     enum KillPoint {
-        /** Right after the first acknowledgement: the collection itself is hardly there. */
+        /** Right after the first acknowledgement, when the collection has only just been created. */
         EARLY,
-        /** With a log of some thousand rows. */
+        /** With a few thousand rows in the log. */
         MIDDLE,
-        /** While a checkpoint writes files that the restart must either use or leave alone. */
+        /** While a checkpoint is writing files, which the restart must either use or ignore. */
         DURING_A_CHECKPOINT,
-        /** Three times in a row: before the restart has read its log, and when it has just done so. */
+        /** Three kills in a row: during the ingest, before the restart has replayed the log, and just after the replay. */
         WHILE_RECOVERING,
-        /** The shards alone: the coordinator lives through it and must find them again. */
+        /** Only the shard nodes. The coordinator survives and must reconnect to them. */
         SHARDS_ONLY,
-        /** The coordinator alone: the shards still hold what it was about to be told. */
+        /** Only the coordinator. The shard nodes have writes whose responses it never received. */
         COORDINATOR_ONLY
     }
 
@@ -76,7 +73,7 @@ class KillEverythingE2E {
         cluster.close();
     }
 
-    /** The others are in the crash suites of the engine, and in the runs under faults. */
+    /** Runs only in the long tier, because the engine's crash tests and the fault runs also cover these points. */
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = "DURING_A_CHECKPOINT", mode = EnumSource.Mode.EXCLUDE)
@@ -100,20 +97,20 @@ class KillEverythingE2E {
             cluster.killAll(victims);
         }
         restart(point, victims);
-        // A restarted node never resumes the epoch that it led. Of several restarts in a row not each may have come as far as to lead.
+        // A restarted primary always gets a new epoch. With several restarts in a row, the number of promotions is not predictable.
         long restarts = victims.contains(cluster.primary(1)) ? 1 : 0;
         if (point != KillPoint.WHILE_RECOVERING) assertThat(epoch(1)).as("primary epoch").isEqualTo(before + restarts);
 
         List<ObservedRow> found = readAll();
         System.out.printf("%d rows acknowledged, %d found, %d requests failed%n", ledger.acknowledgedRows(), found.size(), ingest.failures().size());
-        assertThat(ledger.problems(found)).as("broken promises, seed " + seed).isEmpty();
-        assertThat(ingest.failures()).as("answers during the failure").allMatch(KillEverythingE2E::isClear);
+        assertThat(ledger.problems(found)).as("violated guarantees, seed " + seed).isEmpty();
+        assertThat(ingest.failures()).as("responses during the failure").allMatch(KillEverythingE2E::isClear);
         assertThat(churn.problems()).as("collections, seed " + seed).isEmpty();
         ledger.settle(found);
         assertWritesAreServedAgain(point);
     }
 
-    /** The group goes on under a new epoch: a restarted node never resumes the one it led. */
+    /** The group continues in a new epoch, because a restarted primary never resumes its old one. */
     @Tag("long")
     @Test
     void aPrimaryThatComesBackIsPromotedAnew() throws IOException {
@@ -130,14 +127,14 @@ class KillEverythingE2E {
         }
 
         assertThat(epoch(1)).isEqualTo(before + 1);
-        assertThat(epoch(0)).as("the group that nothing happened to").isEqualTo(other);
+        assertThat(epoch(0)).as("epoch of the unaffected group").isEqualTo(other);
         assertThat(ingest.failures()).allMatch(failure -> failure.status() != 0 && isClear(failure));
         List<ObservedRow> found = readAll();
         assertThat(ledger.problems(found)).isEmpty();
         ledger.settle(found);
     }
 
-    /** Says what happened: refused for a reason, not now, in part, or in doubt; or nothing, because the coordinator is gone. */
+    /** Returns whether a failure is explicit: a rejection with a reason, unavailability, a partial write or an unknown outcome. No response is also allowed, because the coordinator may be dead. */
     private static boolean isClear(Ingest.Failure failure) {
         return switch (failure.status()) {
             case 0, 503, 504 -> true;
@@ -171,7 +168,7 @@ class KillEverythingE2E {
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> ledger.acknowledgedRows() >= enough);
     }
 
-    /** Returns while a checkpoint is under way, after some that were finished. */
+    /** Returns while a checkpoint is in progress, after {@code finishedBefore} others have completed. */
     private void awaitCheckpointUnderWay(int finishedBefore) {
         var begun = new AtomicInteger();
         Thread.ofPlatform().name("checkpoints").daemon().start(() -> {
@@ -179,7 +176,7 @@ class KillEverythingE2E {
                 begun.incrementAndGet();
                 while (begun.get() <= finishedBefore + 1) if (cluster.api().post("/checkpoint", NAME).status() == 200) begun.incrementAndGet();
             } catch (IOException killed) {
-                // That is what the test is about.
+                // Expected, because the test kills the processes.
             }
         });
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> begun.get() > finishedBefore);
@@ -194,7 +191,7 @@ class KillEverythingE2E {
         cluster.awaitServing();
     }
 
-    /** Lets a restart come as far as a line of the first shard, then kills everything and starts it again. */
+    /** Waits until the first shard node prints a line during its restart, then kills and restarts the victims again. */
     private void killAgainOnceItPrints(String line, List<Node> victims) throws IOException {
         Node shard = cluster.primary(0);
         int printed = shard.output().length();
@@ -209,14 +206,14 @@ class KillEverythingE2E {
         return ObservedRow.of(triple, deleted);
     }
 
-    /** Asked again while a group does not answer in time. */
+    /** Reads, and retries while a group is unavailable or times out. */
     private JsonNode read(String path, Map<String, ?> body) {
         return await().atMost(PATIENCE).pollDelay(Duration.ZERO)
                 .until(() -> cluster.api().post(path, body), answer -> answer.status() != 503 && answer.status() != 504).orFail(path).params();
     }
 
     private void assertWritesAreServedAgain(KillPoint point) throws IOException {
-        for (int i = 0; i < 10; i++) { // enough ids to fall into both groups
+        for (int i = 0; i < 10; i++) { // enough ids to reach both groups
             Version row = Version.first(RowId.of("after-" + point + "-" + i));
             ApiResponse answer = cluster.api().post("/add", Map.of("database_name", DATABASE, "collection_name", COLLECTION,
                     "ids", List.of(row.id().toString()), "vectors", List.of(row.vector()), "fields", List.of(row.fields())));

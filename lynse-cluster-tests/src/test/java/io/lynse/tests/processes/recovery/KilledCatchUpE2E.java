@@ -33,18 +33,15 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/**
- * A replica that was away, and is killed again and again while it takes what it missed: on either path {@code -Dlynse.catch-up.kills=N} times (1), at
- * moments that {@code -Dlynse.seed=S} chooses. It falls behind anew before each kill, and one that comes when it has caught up does not count.
- */
+/** Repeatedly kills a lagging replica while it catches up. Each recovery path gets {@code -Dlynse.catch-up.kills=N} kills (default 1), at times chosen by {@code -Dlynse.seed=S}. The replica falls behind again before each kill. A kill that comes after it has caught up does not count. */
 @ParameterizedClass
 @EnumSource
 class KilledCatchUpE2E {
 
     enum Way {
-        /** The log reaches back to what the replica has. */
+        /** The primary's log still has all entries that the replica lacks. */
         LOG("4GB"),
-        /** It was away for longer than the log is kept, and takes its primary's files first. */
+        /** The log was trimmed, so the replica first fetches a snapshot. */
         FILES("0B");
 
         private final String keptLog;
@@ -53,7 +50,7 @@ class KilledCatchUpE2E {
             this.keptLog = keptLog;
         }
 
-        /** Each is as likely to be hit: the short ones are no safer. */
+        /** Returns the stages of this path. Each is equally likely to be chosen, because short stages need as much coverage as long ones. */
         private List<Stage> stages() {
             return switch (this) {
                 case LOG -> List.of(Stage.LOG);
@@ -63,13 +60,13 @@ class KilledCatchUpE2E {
     }
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
-    private static final Duration ANSWER_MAX = Duration.ofMillis(500); // it says nothing while it installs files
+    private static final Duration ANSWER_MAX = Duration.ofMillis(500); // the node does not respond while it installs a snapshot
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
     private static final int DIMENSION = 1024;
     private static final int ROWS_AT_ONCE = 500;
-    private static final int BATCHES = 40; // 82 MB: more than a segment of the log (16 MiB), because only whole ones are let go
+    private static final int BATCHES = 40; // 82 MB, which exceeds a log segment (16 MiB); only complete segments are trimmed
     private static final int ROWS = BATCHES * ROWS_AT_ONCE;
-    private static final int INSTALLING_MILLIS = 1_000; // about; nothing tells how far that is
+    private static final int INSTALLING_MILLIS = 1_000; // an estimate, because installation reports no progress
     private static final int KILLS = Integer.getInteger("lynse.catch-up.kills", 1);
     private static final int ATTEMPTS = KILLS + KILLS / 4 + 2;
     private static final long SEED = Long.getLong("lynse.seed", System.nanoTime());
@@ -81,7 +78,7 @@ class KilledCatchUpE2E {
     private Map<String, ?> collection;
     private long[] ids;
     private int writes;
-    private Lsn from = Lsn.NONE; // what comes behind it is to be taken from the log
+    private Lsn from = Lsn.NONE; // the replica must fetch the entries after this LSN from the log
     private Lsn end = Lsn.NONE;
 
     KilledCatchUpE2E(Way way) {
@@ -92,8 +89,7 @@ class KilledCatchUpE2E {
     void start() throws IOException {
         var environment = new HashMap<>(Node.SHORT_LIVED);
         environment.put("LYNSE_LOG_FOLLOWER_BYTES", way.keptLog);
-        // A replica that is killed after it has installed files does not release them. Its primary would keep the log behind them for two minutes more, and
-        // the next time the log would do.
+        // A replica that is killed after installing a snapshot does not release its lease. The primary would retain the log for two more minutes, and the next recovery would not need a snapshot.
         environment.put("LYNSE_LOG_PIN_AGE", "3s");
         environment.put("LYNSE_CATCH_UP_MB_PER_SEC", "40");
         group = new ReplicatedGroup("killed-catch-up-" + way.name().toLowerCase(Locale.ROOT), 2, environment).start();
@@ -115,7 +111,7 @@ class KilledCatchUpE2E {
         return group.member(1);
     }
 
-    /** The same rows get other vectors each time: what is to be copied does not grow with the kills. */
+    /** Overwrites the same rows with new vectors, so that the snapshot does not grow with the number of kills. */
     private void write(int batches) throws IOException {
         String query = "?database_name=db&collection_name=rows&dim=%d&n_vectors=%d&ids_encoding=raw&return_ids=false".formatted(DIMENSION, ROWS_AT_ONCE);
         for (int batch = 0; batch < batches; batch++) {
@@ -128,9 +124,9 @@ class KilledCatchUpE2E {
         end = lastLsn();
     }
 
-    /** Of the primary's log. */
+    /** Returns the last LSN of the primary's log. */
     private Lsn lastLsn() {
-        return await("the primary answers").atMost(PATIENCE).until(() -> report(group.member(0)), Optional::isPresent).orElseThrow().lastLsn();
+        return await("the primary responds").atMost(PATIENCE).until(() -> report(group.member(0)), Optional::isPresent).orElseThrow().lastLsn();
     }
 
     private static float[] vector(int value) {
@@ -139,7 +135,7 @@ class KilledCatchUpE2E {
         return vector;
     }
 
-    /** By the probe whose answers {@code /cluster_info} shows: there they are up to a second old, and the way back takes few. */
+    /** Probes a node directly. The reports in {@code /cluster_info} can be a second old, and recovery takes only a few seconds. */
     private Optional<NodeReport> report(Node node) {
         return shards.at(node.uri()).probe(Deadline.after(ANSWER_MAX)) instanceof ProbeOutcome.Answered(NodeReport report) ? Optional.of(report) : Optional.empty();
     }
@@ -149,7 +145,7 @@ class KilledCatchUpE2E {
     }
 
     private WayBack awaitStage(Stage aim, double share) {
-        return await("the replica is on its way back").atMost(PATIENCE).pollInterval(LOOK_EVERY).until(this::look, seen -> seen.hasReached(aim, share));
+        return await("the replica reaches the recovery stage").atMost(PATIENCE).pollInterval(LOOK_EVERY).until(this::look, seen -> seen.hasReached(aim, share));
     }
 
     private JsonNode catchUp() throws IOException {
@@ -162,19 +158,19 @@ class KilledCatchUpE2E {
         from = lastLsn();
         write(BATCHES);
         group.api().post("/checkpoint", collection).orFail("checkpoint");
-        if (way == Way.FILES) from = end; // so much is in the files
+        if (way == Way.FILES) from = end; // the snapshot covers everything up to here
     }
 
-    /** @return whether it had not caught up yet */
+    /** Starts the replica and kills it during recovery. Returns whether it had not caught up yet. */
     private boolean killOnTheWay() throws IOException, InterruptedException {
         Stage aim = way.stages().get(random.nextInt(way.stages().size()));
         double share = random.nextDouble();
         replica().start();
         if (way == Way.FILES && aim != Stage.FETCHING && awaitStage(Stage.FETCHING, 0).stage() != Stage.LEVEL) {
-            write(BATCHES / 2); // the files lack that: it comes by the log
+            write(BATCHES / 2); // not in the snapshot, so these come from the log
         }
         WayBack seen = awaitStage(aim, share);
-        // The kill's moment, chosen by the seed as the shares of the other stages are. Nothing is expected of that time, so there is no condition to wait for.
+        // Choose the time of the kill from the seed, as in the other stages. Installation reports no progress, so there is no condition to wait for.
         long later = seen.stage() == Stage.INSTALLING ? Math.round(share * INSTALLING_MILLIS) : 0;
         Thread.sleep(later);
         replica().kill();
@@ -198,10 +194,10 @@ class KilledCatchUpE2E {
         for (int attempt = 1; kills < KILLS && attempt <= ATTEMPTS; attempt++) {
             fallBehind();
             if (killOnTheWay()) kills++;
-            // The other times it falls behind again with what the kill has left of its copy.
+            // In the other attempts, the replica falls behind again from the state that the kill left.
             if (attempt % 2 == 0) awaitActiveAndEqual();
         }
-        System.out.printf("%s: %d of %d kills came on the way%n", way, kills, KILLS);
+        System.out.printf("%s: %d of %d kills hit the recovery%n", way, kills, KILLS);
         assertThat(kills).as("kills before it had caught up").isEqualTo(KILLS);
         awaitActiveAndEqual();
         assertThat(replica().output().contains("copy replaced by fetched files")).isEqualTo(way == Way.FILES);

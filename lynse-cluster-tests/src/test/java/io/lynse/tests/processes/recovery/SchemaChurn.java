@@ -10,16 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/**
- * Creates collections, fills each with a few rows and drops an earlier one, until it is told to stop. What was acknowledged
- * must hold afterwards, and no half-made or half-dropped collection may stand in the way of its name.
- */
+/** Until it is closed, creates collections, writes a few rows to each, and drops an earlier one. Afterwards every acknowledged change must hold, and no partly created or partly dropped collection may block its name. */
 final class SchemaChurn implements AutoCloseable {
 
-    /** Enough ids to fall into every group. */
+    /** Enough ids to reach every group. */
     private static final int ROWS = 8;
 
-    /** A drop follows its create by so many others. */
+    /** A collection is dropped after this many newer ones have been created. */
     private static final int KEPT = 3;
 
     private final Api api;
@@ -67,15 +64,15 @@ final class SchemaChurn implements AutoCloseable {
         }
     }
 
-    /** @return one line per broken promise */
+    /** Returns one line per violated guarantee. */
     List<String> problems() throws IOException {
         var problems = new ArrayList<String>();
         for (String name : filled) {
-            if (!exists(name)) problems.add(name + " was acknowledged and is gone");
+            if (!exists(name)) problems.add(name + " was acknowledged but is missing");
             else if (size(name) != ROWS) problems.add(name + " holds " + size(name) + " rows instead of " + ROWS);
         }
         for (String name : lastOf(dropped)) {
-            if (exists(name)) problems.add(name + " was dropped and is there");
+            if (exists(name)) problems.add(name + " was dropped but still exists");
         }
         var names = new ArrayList<>(filled);
         names.addAll(lastOf(dropped));
@@ -83,8 +80,8 @@ final class SchemaChurn implements AutoCloseable {
         for (String name : names) {
             ApiResponse opened = api.settled("/required_collection", named(name, Map.of("dim", 1, "drop_if_exists", true)));
             ApiResponse added = post("/add", name, rows());
-            if (opened.status() != 200 || added.status() != 200) problems.add(name + " cannot be made anew: " + opened + ", " + added);
-            else if (size(name) != ROWS) problems.add(name + " was made anew and holds " + size(name) + " rows instead of " + ROWS);
+            if (opened.status() != 200 || added.status() != 200) problems.add(name + " cannot be re-created: " + opened + ", " + added);
+            else if (size(name) != ROWS) problems.add(name + " was re-created and holds " + size(name) + " rows instead of " + ROWS);
         }
         return problems;
     }

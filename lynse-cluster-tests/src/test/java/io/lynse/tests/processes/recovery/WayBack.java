@@ -5,20 +5,20 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.model.Lsn;
 
 /**
- * How far a replica is that takes what it missed. Of files the numbers are bytes, of the log LSNs.
+ * The recovery progress of a lagging replica. The numbers are bytes in the snapshot stages and LSNs in the others.
  *
- * @param from where the stage begins
- * @param at   where the replica is
- * @param to   where the stage ends
+ * @param from the start of the stage
+ * @param at the replica's position
+ * @param to the end of the stage
  */
 record WayBack(Stage stage, long from, long at, long to) {
 
-    /** In their order. Who finds all it missed in the log has neither of the two with files. */
+    /** The stages, in order. A replica that can catch up from the log skips the two snapshot stages. */
     enum Stage {
-        /** It does not answer, or has taken nothing yet. */
+        /** The replica does not respond, or has received nothing yet. */
         AWAY,
         FETCHING,
-        /** All files are there, and are verified or installed. */
+        /** All files are fetched, and are being verified or installed. */
         INSTALLING,
         LOG,
         LEVEL
@@ -29,12 +29,14 @@ record WayBack(Stage stage, long from, long at, long to) {
     private static final long MB = 1_000_000;
 
     /**
-     * @param from the last entry before the part of the log that counts
-     * @param end  of its primary's log
+     * Derives the progress from a replica's probe report.
+     *
+     * @param from the LSN after which the log stage starts
+     * @param end the primary's last LSN
      */
     static WayBack of(NodeReport replica, Lsn from, Lsn end) {
         FilesTaken files = replica.files();
-        if (files != null && files.bytesTotal() > 0) { // else its primary may not have chosen them yet
+        if (files != null && files.bytesTotal() > 0) { // otherwise the primary may not have selected the files yet
             return new WayBack(files.phase().equals("fetching") ? Stage.FETCHING : Stage.INSTALLING, 0, files.bytesDone(), files.bytesTotal());
         }
         Lsn last = replica.lastLsn();
@@ -42,7 +44,7 @@ record WayBack(Stage stage, long from, long at, long to) {
         return new WayBack(stage, from.value(), last.value(), end.value());
     }
 
-    /** @param share of that stage, 0 to 1 */
+    /** Returns whether the replica has completed a fraction (0 to 1) of a stage. */
     boolean hasReached(Stage aim, double share) {
         return stage.compareTo(aim) > 0 || stage == aim && at - from >= share * (to - from);
     }
@@ -50,11 +52,11 @@ record WayBack(Stage stage, long from, long at, long to) {
     @Override
     public String toString() {
         return switch (stage) {
-            case AWAY -> "away";
+            case AWAY -> "not started";
             case FETCHING -> "fetching files, %d of %d MB".formatted(at / MB, to / MB);
-            case INSTALLING -> "verifying or installing files, %d of %d MB there".formatted(at / MB, to / MB);
-            case LOG -> "taking the log, LSN %d of %d".formatted(at, to);
-            case LEVEL -> "level at LSN %d".formatted(at);
+            case INSTALLING -> "verifying or installing files, %d of %d MB fetched".formatted(at / MB, to / MB);
+            case LOG -> "replicating the log, LSN %d of %d".formatted(at, to);
+            case LEVEL -> "caught up at LSN %d".formatted(at);
         };
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
-/** A group of two and a coordinator that speak TLS alone. The replica keeps the metadata, so that it could lead while the primary cannot be talked to. */
+/** A group of two and a coordinator that use only TLS. The replica stores the metadata, so a failover is possible while the primary is unreachable. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CertificatesE2E {
@@ -82,7 +82,7 @@ class CertificatesE2E {
         assertThat(plain.status()).as("%s", plain).isEqualTo(400);
     }
 
-    /** Whoever asked it only after it had started sees a node that answers, and whose certificate is wrong: nobody takes over for that. */
+    /** The coordinator is paused during the restart, so it only sees a running node with an untrusted certificate. That must not cause a failover. */
     @Test
     @Order(3)
     void aPrimaryWhoseCertificateIsNotBelievedIsNamedAndNotReplaced() throws IOException {
@@ -95,7 +95,7 @@ class CertificatesE2E {
             cluster.coordinator().resume();
             await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> node().path("state").asString().equals("wrong_certificate"));
             Troubleshooting.assertTold("A node's certificate is not believed", node().get("reason").stringValue());
-            // Twice as long as a silent one would be given.
+            // Twice the time after which an unresponsive primary would be replaced.
             await().during(Duration.ofSeconds(16)).atMost(PATIENCE).until(() -> group().get("primary").stringValue().equals(secure(primary)));
         }
         primary.start();
@@ -111,7 +111,7 @@ class CertificatesE2E {
         return api.get("/cluster_info").orFail("info").params().at("/shard_groups/0");
     }
 
-    /** What the coordinator says of the primary. */
+    /** Returns the coordinator's status entry for the primary. */
     private JsonNode node() throws IOException {
         return group().at("/nodes/0");
     }

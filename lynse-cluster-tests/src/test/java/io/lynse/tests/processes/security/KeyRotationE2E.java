@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** All keys of a running cluster are changed, in the three rounds of docs/operations/keys.md, while a client writes and reads. */
+/** Rotates all API keys of a running cluster, in the three rounds of docs/operations/keys.md, while a client writes and reads. */
 @Tag("long")
 class KeyRotationE2E {
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
-    /** The key in use and another one that is taken; those of clients and those of shard nodes have nothing in common. */
+    /** The key in use and an additional accepted key. Client keys and shard keys are derived from them and are distinct. */
     private record Keys(String own, String accepted) {
 
         Map<String, String> ofShard() {
@@ -71,11 +71,11 @@ class KeyRotationE2E {
                     awaitWhole();
                 }
                 for (int i = 0; i < cluster.coordinators().size(); i++) {
-                    // As a load balancer does: nothing new goes to one that is stopped.
+                    // Like a load balancer, send no new requests to the coordinator that is being restarted.
                     use(cluster.coordinators().get(1 - i), client.apiKey(), traffic);
                     restart(cluster.coordinators().get(i), round.ofCoordinator());
                 }
-                // Clients change theirs when every coordinator takes the new one.
+                // Clients switch keys once every coordinator accepts the new one.
                 use(cluster.coordinators().get(1), "client-new", traffic);
                 awaitWhole();
                 refusesEverywhere("wrong");
@@ -85,7 +85,7 @@ class KeyRotationE2E {
         refusesEverywhere("old");
         assertThat(client.post("/collection_shape", rows).orFail("shape").params().at("/shape/0").asInt()).isEqualTo(traffic.requests() / 2);
         cluster.nodes().forEach(node -> assertThat(node.output()).doesNotContain("-old", "-new"));
-        System.out.printf("keys changed under %d requests, none failed, the longest waited %s%n", traffic.requests(), traffic.longest());
+        System.out.printf("keys rotated during %d requests, none failed, longest latency %s%n", traffic.requests(), traffic.longest());
     }
 
     private void start(Keys keys) throws IOException {
@@ -102,16 +102,16 @@ class KeyRotationE2E {
         cluster.reconfigure(node.name(), environment).start().awaitReady();
     }
 
-    /** Until the requests that were under way have ended. */
+    /** Switches the client to a coordinator and key, and waits until the requests in flight have completed. */
     private void use(Node coordinator, String key, Traffic traffic) {
         client = coordinator.api().withKey(key);
         int before = traffic.requests();
         await().atMost(PATIENCE).until(() -> traffic.requests() > before + 1 || !traffic.isAlive());
     }
 
-    /** Every member is active, and the owners of the metadata are there. */
+    /** Waits until every member is in sync and the metadata owners are healthy. */
     private void awaitWhole() {
-        await("a whole cluster").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+        await("a healthy cluster").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             JsonNode info = client.clusterInfo();
             return info.path("degraded_reasons").isEmpty()
                     && info.at("/shard_groups/0/replicas").valueStream().filter(replica -> replica.path("state").asString().equals("active")).count() == 2;

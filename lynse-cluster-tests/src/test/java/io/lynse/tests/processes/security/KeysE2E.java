@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
-/** Keys on every door of a shard and a coordinator. One shard, then a coordinator with a wrong key, the right one, and a wrong one again. */
+/** Tests API keys on every endpoint of a shard node and a coordinator. The coordinator starts with a wrong shard key, then the right one, then a wrong one again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KeysE2E {
@@ -84,7 +84,7 @@ class KeysE2E {
     @Test
     @Order(4)
     void aCoordinatorWithAWrongShardKeyFormsNoCluster() throws IOException {
-        // Long enough for a first call on a busy machine: a node that did not answer in time has not refused the key.
+        // Wait long enough for a first call on a busy machine, because a timeout is not reported as a rejected key.
         try (Node coordinator = Node.coordinator(coordinatorPort, folder, "--shard-api-key", WRONG_KEY, "--metadata-wait-secs", "10")) {
             assertThat(coordinator.start().awaitExit()).isEqualTo(1);
             assertThat(coordinator.output()).contains("lynse serve: a new cluster cannot be formed", shard.uri() + " refuses this coordinator's key: check --shard-api-key");
@@ -132,7 +132,7 @@ class KeysE2E {
                 assertThat(node.get("reason").stringValue()).contains("--shard-api-key");
             });
 
-            // Of a node that does not answer in time nobody knows that it refuses the key.
+            // Retry, because a timeout is not reported as a rejected key.
             await().atMost(PATIENCE).untilAsserted(() -> {
                 ApiResponse refused = coordinator.api().post("/create_database", Map.of("database_name", "more"));
                 assertThat(refused.status()).as("%s", refused).isEqualTo(503);

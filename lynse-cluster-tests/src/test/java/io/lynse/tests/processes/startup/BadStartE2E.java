@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A server that cannot start says why in words a user can act on, ends with an exit code that says so too, and leaves nothing behind. */
+/** Checks that a server that cannot start prints an actionable message, exits with a suitable code, and leaves no files behind. */
 @ExtendWith(StandingServers.class)
 class BadStartE2E {
 
@@ -93,7 +93,7 @@ class BadStartE2E {
 
         assertThat(ended.code()).as(ended.output()).isNotZero();
         assertThat(ended.output()).contains("port " + other.node().port() + " (HTTP) is in use").doesNotContain("Exception", "\tat ");
-        assertThat(LynseProcess.answersReady(other.api())).as("the server that has the port").isTrue();
+        assertThat(LynseProcess.answersReady(other.api())).as("the server that owns the port").isTrue();
     }
 
     @Test
@@ -115,7 +115,7 @@ class BadStartE2E {
 
         assertThat(ended.code()).as(ended.output()).isNotZero();
         assertThat(ended.output()).contains(other.node().dataFolder().toString()).contains("in use").doesNotContain("Exception", "\tat ");
-        assertThat(LynseProcess.answersReady(other.api())).as("the server that has the directory").isTrue();
+        assertThat(LynseProcess.answersReady(other.api())).as("the server that owns the directory").isTrue();
     }
 
     @Test
@@ -146,7 +146,7 @@ class BadStartE2E {
         return ports;
     }
 
-    /** How a run that was not to last ended. */
+    /** The exit code and output of a process that was expected to fail. */
     private record Ended(int code, String output) {}
 
     private Ended run(List<String> arguments) throws IOException {

@@ -22,11 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/**
- * The cluster guide's "Production Layout": its file and its commands, word for word, on one machine that plays six. Each keeps the guide's
- * ports at a loopback address of its own (10.0.0.11 becomes 127.0.0.11), listens there instead of everywhere, and has a folder of its own as
- * its root directory.
- */
+/** Runs the exact file and commands of the cluster guide's "Production Layout", with one machine simulating six. Each simulated machine uses the guide's ports on its own loopback address (10.0.0.11 becomes 127.0.0.11), listens only on that address, and has its own root directory. */
 class ProductionLayoutE2E {
 
     private static final String KEY = "shard-secret";
@@ -133,7 +129,7 @@ class ProductionLayoutE2E {
         Map<String, Object> query = RequestBodies.merge(DOCS, Map.of("vector", List.of(1, 0), "k", 1));
         assertThat(second.call("/search", query).at("/items/ids/0").asString()).isEqualTo("doc-1");
 
-        // Both primaries are gone, and with them two of three owners: nobody can be promoted, and the replicas tell what they know.
+        // Killing both primaries also kills two of the three owners. No replica can be promoted, so the replicas serve unconfirmed reads.
         processes.get(SHARDS.indexOf("127.0.0.11")).kill();
         processes.get(SHARDS.indexOf("127.0.0.21")).kill();
         await().atMost(60, SECONDS).untilAsserted(() -> {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** What the cluster guide has a new user type, in its order. */
+/** Follows the steps that the cluster guide gives a new user, in order. */
 @Tag("smoke")
 @ExtendWith(StandingServers.class)
 class QuickLocalClusterE2E {
@@ -45,7 +45,7 @@ class QuickLocalClusterE2E {
         assertThat(info.get("format").stringValue()).isEqualTo("lynsedb-cluster-state");
         assertThat(info.get("bucket_count").intValue()).isEqualTo(4096);
         assertThat(info.get("shard_groups").valueStream().map(group -> group.get("name").stringValue())).containsExactly("sg0", "sg1");
-        for (int group = 0; group < 2; group++) { // a machine that stood still may have had the other one promoted
+        for (int group = 0; group < 2; group++) { // a stall of the machine may have caused a failover
             JsonNode told = info.get("shard_groups").get(group);
             assertThat(List.of(told.get("primary").stringValue(), told.get("replicas").get(0).get("uri").stringValue()))
                     .containsExactlyInAnyOrder(cluster.nodes().get(2 * group).uri(), cluster.nodes().get(2 * group + 1).uri());
@@ -58,7 +58,7 @@ class QuickLocalClusterE2E {
         assertThat(cluster.folder().resolve("data")).isDirectoryContaining(Files::isDirectory);
     }
 
-    /** The requests that the client 0.9.0 sends for the guide's Python lines (wire contract 6). */
+    /** Sends the requests that the Python client 0.9.0 sends for the guide's example. */
     @Test
     void thePythonLinesWork() throws IOException {
         Map<String, Object> docs = Map.of("database_name", "demo", "collection_name", "docs");
@@ -94,7 +94,7 @@ class QuickLocalClusterE2E {
         api.decided("/drop_database", Map.of("database_name", "demo"));
     }
 
-    /** After its first write to a collection that it made itself, the client asks for an index and builds one if there is none. */
+    /** After its first write to a collection that it created, the client checks for an index and builds one if there is none. */
     private void buildDefaultIndex(Map<String, Object> docs) throws IOException {
         JsonNode mode = api.call("/index_mode", docs).get("index_mode");
         if (!mode.isNull() && !mode.stringValue().equals("none")) return;

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Mistakes of the metadata and of coordinators. Around the real cores: what they hear or do is changed. */
+/** Planted bugs in the metadata and the coordinators. Each wraps the production logic and changes its inputs or outputs. */
 final class ClusterBugs {
 
     private ClusterBugs() {}
@@ -37,7 +37,7 @@ final class ClusterBugs {
     static final class PromoteStale extends PlantedBug {
         private final Map<String, Sighting.Met> met = new HashMap<>();
 
-        /** Whoever answers is taken, where the right policy promotes another or waits. */
+        /** Promotes any member that responds, where the correct policy would promote another one or wait. */
         @Override
         public List<GroupWatch.Action> actions(GroupWatch watch, ShardGroupImage group, GroupWatch.Event event, List<GroupWatch.Action> actions) {
             if (event instanceof GroupWatch.Event.Probed(String uri, Sighting sighting)) {
@@ -69,7 +69,7 @@ final class ClusterBugs {
         }
     }
 
-    /** Who has nobody beside it need not be promoted when it comes back. */
+    /** The only member of a group is not promoted after a restart. */
     static final class AloneNotPromoted extends PlantedBug {
         @Override
         public List<GroupWatch.Action> actions(GroupWatch watch, ShardGroupImage group, GroupWatch.Event event, List<GroupWatch.Action> actions) {
@@ -77,7 +77,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A wiped disk inherits the place of the one that was lost. */
+    /** A wiped replica keeps the in-sync state of the disk that it replaces. */
     static final class BindKeepsState extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
@@ -89,7 +89,7 @@ final class ClusterBugs {
         }
     }
 
-    /** Set changes compare the epoch alone. */
+    /** Changes of the in-sync set check only the epoch, not the group version. */
     static final class NoVersion extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
@@ -102,7 +102,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A takeover of the lease compares the lease epoch alone. */
+    /** A lease takeover checks only the lease epoch, not the renewal count. */
     static final class TakeoverWithoutCount extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
@@ -124,7 +124,7 @@ final class ClusterBugs {
         }
     }
 
-    /** Commands carry the lease epoch, and nobody looks. */
+    /** The metadata does not check the lease epoch of commands. */
     static final class NoFence extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
@@ -132,7 +132,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A lease is measured by a clock that is set forward and back. */
+    /** The lease is measured with the wall clock, which can jump. */
     static final class LeaseByWallClock extends PlantedBug {
         @Override
         public boolean leaseByWallClock() {
@@ -140,7 +140,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A client is told of success when one group has taken its part. */
+    /** A client gets a success response although only some groups wrote their part. */
     static final class PartIsWhole extends PlantedBug {
         @Override
         public Optional<LynseError> verdict(List<PartOutcome> outcomes, Ids ids) {
@@ -148,7 +148,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A view is pushed once, and never shown again. */
+    /** An assignment is sent only once, so a lost one is never repeated. */
     static final class LoseViewChange extends PlantedBug {
         @Override
         public boolean probesCarryViews() {
@@ -156,7 +156,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A retry is a new request to the group. */
+    /** A retry uses a new write id. */
     static final class RetryUnderNewId extends PlantedBug {
         @Override
         public WriteId retried(WriteId id, int attempt) {
@@ -164,7 +164,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A refusal makes definite what an attempt before had left open. */
+    /** A rejected retry is reported as a rejection, although an earlier attempt has an unknown outcome. */
     static final class UnknownMadeDefinite extends PlantedBug {
         @Override
         public WriteAttempts unanswered(WriteAttempts attempts) {
@@ -172,7 +172,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A dead process is found out as slowly as a silent one. */
+    /** A dead process is detected as slowly as an unresponsive one. */
     static final class SlowToLook extends PlantedBug {
         @Override
         public boolean looksAtOnce() {
@@ -180,7 +180,7 @@ final class ClusterBugs {
         }
     }
 
-    /** However many probes fail, a node counts as healthy. */
+    /** A node counts as healthy no matter how many probes fail. */
     static final class BreakerNeverOpens extends PlantedBug {
         @Override
         public CircuitBreakerRegistry breakers(int failures) {
@@ -190,7 +190,7 @@ final class ClusterBugs {
         }
     }
 
-    /** A leader that reaches nobody stays leader. */
+    /** A leading coordinator that cannot reach a group keeps its lease. */
     static final class NeverGiveUp extends PlantedBug {
         @Override
         public boolean givesUp() {

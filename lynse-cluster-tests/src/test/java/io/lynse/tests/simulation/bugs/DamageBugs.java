@@ -15,12 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Mistakes about damaged copies. Around the real cores: what they hear or do is changed. */
+/** Planted bugs in the handling of corruption. Each wraps the production logic and changes its inputs or outputs. */
 final class DamageBugs {
 
     private DamageBugs() {}
 
-    /** One member sums up the state that it has when it comes to it. */
+    /** One member checksums its current state instead of the state at the checksum entry. */
     static final class SumAtAnotherLsn extends PlantedBug {
         @Override
         public boolean sumsLate(SimNode node) {
@@ -28,7 +28,7 @@ final class DamageBugs {
         }
     }
 
-    /** Checksums are taken, and nobody holds them against each other. */
+    /** Checksums are computed but never compared. */
     static final class NeverCompared extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -36,7 +36,7 @@ final class DamageBugs {
         }
     }
 
-    /** A replica that differs from its primary takes itself for the wrong one. */
+    /** A replica that differs from its primary always assumes that it is the corrupt one. */
     static final class PrimaryIsRight extends PlantedBug {
         private final Map<String, Event.Summed> last = new HashMap<>();
 
@@ -49,7 +49,7 @@ final class DamageBugs {
         }
     }
 
-    /** A member whose log is gone begins as if there had never been one. */
+    /** A member that lost its log starts as if the log had always been empty. */
     static final class DamagedStaysActive extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -57,7 +57,7 @@ final class DamageBugs {
         }
     }
 
-    /** A member that knows its copy damaged does not tell the primary. */
+    /** A member that has detected corruption does not notify the primary. */
     static final class DamageUntold extends PlantedBug {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
@@ -65,7 +65,7 @@ final class DamageBugs {
         }
     }
 
-    /** A member that takes files is counted in before it has them. */
+    /** A member joins the in-sync set before its rebuild is complete. */
     static final class CountedInBeforeRefilled extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -79,7 +79,7 @@ final class DamageBugs {
         }
     }
 
-    /** Files are installed as they come. */
+    /** A snapshot is installed without verification. */
     static final class InstallDamagedFiles extends PlantedBug {
         @Override
         public boolean verifiesFiles() {
@@ -87,7 +87,7 @@ final class DamageBugs {
         }
     }
 
-    /** Failover does not ask what members know of their copies. */
+    /** Failover ignores the data integrity that members report. */
     static final class CopiesTakenForWhole extends PlantedBug {
         private final boolean ofPrimaries;
 

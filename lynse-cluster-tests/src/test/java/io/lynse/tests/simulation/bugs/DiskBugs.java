@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Mistakes about disks: whose they are, and what may be believed of them. Around the real cores: what they hear or do is changed. */
+/** Planted bugs about the identity and trustworthiness of disks. Each wraps the production logic and changes its inputs or outputs. */
 final class DiskBugs {
 
     private DiskBugs() {}
@@ -28,7 +28,7 @@ final class DiskBugs {
         }
     }
 
-    /** A node is at the address that its disk names, wherever it is: on a copy of a disk it takes itself for the other node. */
+    /** A node trusts the address stored on its disk, so on a copied disk it impersonates the original node. */
     static final class CopyTakesPlace extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -37,7 +37,7 @@ final class DiskBugs {
         }
     }
 
-    /** A primary goes on counting a member whose disk has lost what the member acknowledged. */
+    /** A primary keeps a member in the in-sync set although its disk has lost entries that it acknowledged. */
     static final class TrustOldDisk extends PlantedBug {
         private final Map<String, Report> heard = new HashMap<>();
 
@@ -58,7 +58,7 @@ final class DiskBugs {
             Report report = heard.get(node.address + stale.member());
             MemberCore.ActiveMembers leading = node.leading();
             if (report == null || leading == null) return effect;
-            Lsn last = report.history().last(); // an older copy of its own disk is the beginning of this log
+            Lsn last = report.history().last(); // an older copy of the member's own disk is a prefix of this log
             return last.compareTo(leading.committed()) < 0 ? new Effect.Send(stale.member(), new Accept(report.fence(), report.stream(), last, Lsn.NONE)) : effect;
         }
     }
@@ -79,7 +79,7 @@ final class DiskBugs {
         }
     }
 
-    /** A force that failed is asked for again, and succeeds: the pages that were lost with the first one are not there. */
+    /** A failed fsync is retried and succeeds, although the first failure lost the dirty pages. */
     static final class RetryForce extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {

@@ -22,7 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Mistakes of a follower, and of a node that starts. Around the real cores: what they hear or do is changed. */
+/** Planted bugs in followers and in node startup. Each wraps the production logic and changes its inputs or outputs. */
 final class FollowerBugs {
 
     private FollowerBugs() {}
@@ -45,7 +45,7 @@ final class FollowerBugs {
         }
     }
 
-    /** A committed LSN is obeyed whatever the entry there is. */
+    /** A follower applies up to a committed LSN without checking that its log matches the primary's. */
     static final class CommitLsnUnmatched extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -54,7 +54,7 @@ final class FollowerBugs {
         }
     }
 
-    /** A replica obeys a primary of any epoch: it hears an old one's messages as if they were of the newest, and answers it as if it knew none newer. */
+    /** A replica accepts a primary of any epoch. It treats an old primary's messages as current, and replies in the old epoch. */
     static final class NoEpochCheck extends PlantedBug {
         private final Map<String, Epoch> old = new HashMap<>();
 
@@ -91,7 +91,7 @@ final class FollowerBugs {
         }
     }
 
-    /** A cut that comes late, or for the second time, is obeyed. */
+    /** A follower obeys a delayed or duplicated truncation request. */
     static final class LateTruncate extends PlantedBug {
         private final Map<String, Accept> obeyed = new HashMap<>();
 
@@ -104,7 +104,7 @@ final class FollowerBugs {
         }
     }
 
-    /** Files that were fetched for a stream that is over are installed. */
+    /** A follower installs a snapshot that it fetched for a stream that has since ended. */
     static final class InstallOldFiles extends PlantedBug {
         private final Map<String, Long> stream = new HashMap<>();
 
@@ -117,7 +117,7 @@ final class FollowerBugs {
         }
     }
 
-    /** A restarted primary goes on in its epoch. */
+    /** A restarted primary resumes its old epoch. */
     static final class ResumeEpoch extends PlantedBug {
         @Override
         public Standing onStart(Standing stored) {
@@ -130,7 +130,7 @@ final class FollowerBugs {
             return new Standing(new Standing.Place(older, place.uri()), stored.seen(), new Epoch(stored.led().value() - 1));
         }
 
-        /** Also defeats the rule that the first view after a restart starts no epoch. */
+        /** Also defeats the rule that the first assignment after a restart starts no epoch. */
         @Override
         public List<Event> events(SimNode node, Event event) {
             Standing.Place place = node.disk.standing.place();
@@ -139,7 +139,7 @@ final class FollowerBugs {
         }
     }
 
-    /** The highest epoch seen is lost with the process. */
+    /** The highest epoch seen is lost at a restart. */
     static final class SeenEpochVolatile extends PlantedBug {
         @Override
         public Standing onStart(Standing stored) {
@@ -152,7 +152,7 @@ final class FollowerBugs {
         }
     }
 
-    /** What write ids came to is lost with the process. */
+    /** The deduplication table is lost at a restart. */
     static final class ForgetWriteId extends PlantedBug {
         @Override
         public boolean forgetsResults() {

@@ -13,12 +13,12 @@ import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.SimNode;
 import java.util.List;
 
-/** Mistakes about promotions by force. Around the real cores: what they hear or do is changed. */
+/** Planted bugs in forced promotions. Each wraps the production logic and changes its inputs or outputs. */
 final class ForceBugs {
 
     private ForceBugs() {}
 
-    /** A promotion by force goes on in the epoch of the primary that it replaces. */
+    /** A forced promotion keeps the epoch of the primary that it replaces. */
     static final class ForceKeepsEpoch extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
@@ -29,7 +29,7 @@ final class ForceBugs {
         }
     }
 
-    /** The operator is told of success before the members are told of the promotion. */
+    /** The operator gets a success response before the members know of the promotion. */
     static final class ForceUntold extends PlantedBug {
         @Override
         public boolean isKnownToAll(ForcedPromotion forced) {
@@ -37,7 +37,7 @@ final class ForceBugs {
         }
     }
 
-    /** A member keeps what it has applied and its new primary never had. */
+    /** A member keeps applied entries that its new primary never had. */
     static final class LostPartStays extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {

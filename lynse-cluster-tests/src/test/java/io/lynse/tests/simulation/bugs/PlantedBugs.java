@@ -6,12 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Mistakes that a simulation must find, one per rule. Named as the switches of the model-checked specification, where it has them. */
+/** The planted bugs that the simulation must detect, one per protocol rule. A bug that also exists as a switch in the TLA+ model has the same name there (see docs/internals/replication-model.md). */
 final class PlantedBugs {
 
     private PlantedBugs() {}
 
-    /** A new instance per run: some remember what they saw. */
+    /** Factories by name. Each run needs a new instance, because some bugs keep state. */
     static final Map<String, Supplier<PlantedBug>> ALL = new LinkedHashMap<>();
 
     static {

@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Looks for the first seed that finds each planted mistake: {@code mvn -Pplanted-bugs verify}; with {@code -Dlynse.bugs=a,b} of these alone. */
+/** Finds the first seed that detects each planted bug. Run it with {@code mvn -Pplanted-bugs verify}, and select bugs with {@code -Dlynse.bugs=a,b}. */
 class PlantedBugsSearch {
 
     private static final int SEEDS_MAX = Integer.getInteger("lynse.seeds", 5_000);
 
-    /** The mistakes that lose acknowledged writes at once are found soon. */
+    /** Bugs that directly lose acknowledged writes must be detected by an early seed. */
     private static final List<String> SOON = List.of("ackBeforeFsync", "dropBeforeMarkStale", "unknownIsSuccess", "promoteStale");
 
     private static final int SOON_MAX = 200;
@@ -35,7 +35,7 @@ class PlantedBugsSearch {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(String bug) throws InterruptedException {
-        // Threads take one seed after the other, so that none is far ahead when the first one finds it.
+        // Threads take seeds in order, so none is far ahead when the first one detects the bug.
         var next = new AtomicLong(1);
         var found = new ConcurrentSkipListMap<Long, String>();
         var threads = new ArrayList<Thread>();
@@ -57,7 +57,7 @@ class PlantedBugsSearch {
         } catch (Violation violation) {
             found.put(seed, String.valueOf(violation.getMessage()));
         } catch (IllegalArgumentException | IllegalStateException noticed) {
-            // The core itself refuses to go on: no seed for a test of the rules.
+            // The state machine's own checks stopped the run, so this seed does not test an invariant.
         }
     }
 }

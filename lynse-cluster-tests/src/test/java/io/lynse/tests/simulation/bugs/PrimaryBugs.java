@@ -30,12 +30,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-/** Mistakes of a primary: whom it counts, and what it answers. Around the real cores: what they hear or do is changed. */
+/** Planted bugs in the primary: which members it waits for, and how it responds. Each wraps the production logic and changes its inputs or outputs. */
 final class PrimaryBugs {
 
     private PrimaryBugs() {}
 
-    /** A primary takes what it has written for what is on its disk. */
+    /** A primary treats its own appended entries as durable before the fsync. */
     static final class OwnAckBeforeFsync extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -43,7 +43,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** The primary stops waiting for a member before the metadata has said so. */
+    /** A primary stops waiting for a member before the metadata has marked it stale. */
     static final class StaleOnHope extends PlantedBug {
         private final boolean onlyIfUnknown;
         private final Map<String, Command.MarkStale> asked = new HashMap<>();
@@ -75,7 +75,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** The primary does not wait for a member whose MarkActive is on its way: it hears acknowledgements that nobody sent. */
+    /** A primary does not wait for a member whose MarkActive command is in flight. This is simulated with fake acknowledgements. */
     static final class ProposeBeforeCounting extends PlantedBug {
         private final Map<String, MemberImage> asked = new HashMap<>();
         private final Map<String, Long> streams = new HashMap<>();
@@ -100,7 +100,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** A view of its own epoch, however old, replaces the set of a primary. Versions are shifted so that the core takes it for news. */
+    /** Any assignment of the current epoch, however old, replaces the primary's in-sync set. Versions are shifted so that the state machine treats it as new. */
     static final class CountMetadataSet extends PlantedBug {
         private final Map<String, Long> shift = new HashMap<>();
         private final Map<String, Long> known = new HashMap<>();
@@ -140,7 +140,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** A new primary begins with the set of the view that it had before. */
+    /** A new primary starts with the in-sync set of its previous assignment. */
     static final class ServeBeforeAdopting extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -157,7 +157,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** A replica that has what the new primary knows to be committed is taken for level, though the inherited log goes on. */
+    /** A replica counts as caught up when it has the entries that the new primary knows to be committed, although the inherited log is longer. */
     static final class LevelByKnownCommit extends PlantedBug {
         private final Map<String, Lsn> inherited = new HashMap<>();
         private final Map<String, Epoch> led = new HashMap<>();
@@ -175,7 +175,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** The primary counts what a follower says it has, before it has compared. */
+    /** A primary counts a follower's reported log as acknowledged before it has compared the two logs. */
     static final class AckUnreconciled extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -185,7 +185,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** The primary remembers by address what was acknowledged: of another node there, it believes the same. */
+    /** A primary tracks acknowledgements by address, so a new node at the same address inherits them. */
     static final class AckWithoutId extends PlantedBug {
         private record Stream(String primary, Epoch epoch, String uri) {}
 
@@ -199,7 +199,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** A write id that is found in the log is answered before its entry is committed. */
+    /** A retry whose write id is in the log succeeds before its entry is committed. */
     static final class AnswerRetryFromLog extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -213,7 +213,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** Members are shown another durability than the metadata has. */
+    /** Members receive different durability settings than those in the metadata. */
     static final class OtherDurability extends PlantedBug {
         private final UnaryOperator<Durability> shown;
 
@@ -232,7 +232,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** The follower keeps as much as the shorter of both logs has. */
+    /** A follower is truncated to the length of the shorter log, regardless of epochs. */
     static final class TruncateByLsn extends PlantedBug {
         private final Map<String, Lsn> reported = new HashMap<>();
 
@@ -252,7 +252,7 @@ final class PrimaryBugs {
         }
     }
 
-    /** The follower keeps its log up to the primary's end of the epoch, wherever it left that epoch itself. */
+    /** A follower keeps its log up to the primary's end of the epoch, even if that epoch ends earlier in its own log. */
     static final class TruncatePrimaryEnd extends PlantedBug {
         private final Map<String, Report> reports = new HashMap<>();
 

@@ -6,12 +6,12 @@ import io.lynse.tests.simulation.SimNode;
 import java.util.List;
 import java.util.Optional;
 
-/** Mistakes of whoever answers reads. Around the real cores: what they hear is changed. */
+/** Planted bugs in the read path. Each wraps the production logic and changes its inputs. */
 final class ReadBugs {
 
     private ReadBugs() {}
 
-    /** A new primary answers reads before it has applied what it inherited. */
+    /** A new primary serves reads before it has applied the entries that it inherited. */
     static final class ReadBeforeInherited extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -21,7 +21,7 @@ final class ReadBugs {
         }
     }
 
-    /** A primary answers reads of strong consistency from what it knows. */
+    /** A primary serves strong reads without confirming that it is still the primary. */
     static final class StrongReadUnconfirmed extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -31,7 +31,7 @@ final class ReadBugs {
         }
     }
 
-    /** A coordinator that got no answer confirmed waits for no promotion. */
+    /** A coordinator falls back to an unconfirmed read without waiting for a possible failover. */
     static final class UnconfirmedTooSoon extends PlantedBug {
         @Override
         public Optional<String> whyNoPromotion(Optional<String> reason) {
@@ -39,7 +39,7 @@ final class ReadBugs {
         }
     }
 
-    /** An answer that nobody confirmed looks like any other. */
+    /** An unconfirmed read is not marked as such. */
     static final class UnconfirmedUntold extends PlantedBug {
         @Override
         public String toldUnconfirmed(String reason) {
@@ -47,7 +47,7 @@ final class ReadBugs {
         }
     }
 
-    /** A replica answers reads without a word of its primary. */
+    /** A replica serves reads without confirmation from its primary. */
     static final class ReadUnconfirmed extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {

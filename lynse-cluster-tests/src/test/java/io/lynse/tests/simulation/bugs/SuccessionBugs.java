@@ -11,12 +11,12 @@ import io.lynse.tests.simulation.SimNode;
 import java.time.Duration;
 import java.util.List;
 
-/** Mistakes when one primary's time is over and another's begins. Around the real cores: what they hear or do is changed. */
+/** Planted bugs in the transition from one primary to the next. Each wraps the production logic and changes its inputs or outputs. */
 final class SuccessionBugs {
 
     private SuccessionBugs() {}
 
-    /** A new primary begins with what is known to be committed, and cuts the rest. */
+    /** A new primary truncates all entries that are not known to be committed. */
     static final class CutInDoubtTail extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
@@ -27,7 +27,7 @@ final class SuccessionBugs {
         }
     }
 
-    /** A write that was appended and not confirmed, in time or before its primary stepped down, is said to be refused. */
+    /** A write that was appended, but not committed before a timeout or a step-down, is reported as rejected. */
     static final class TimeoutIsRefusal extends PlantedBug {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
@@ -39,7 +39,7 @@ final class SuccessionBugs {
         }
     }
 
-    /** A primary hears nothing of later epochs, and never steps down. */
+    /** A primary ignores later epochs and never steps down. */
     static final class DeposedLeadsOn extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {

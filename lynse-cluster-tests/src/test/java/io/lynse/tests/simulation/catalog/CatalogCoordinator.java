@@ -29,18 +29,22 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator that declares, drops, gives ids away and reconciles, with the real cores. All of them do, at the same time: that is worse than one leader. */
+/** A simulated coordinator that declares and drops collections, generates ids and reconciles groups, using the production logic. All coordinators do so concurrently, which is harsher than having one leader. */
 final class CatalogCoordinator {
 
-    /** @param asOf meta epoch of the image in which it was found */
+    /**
+     * A collection that was found by name.
+     *
+     * @param asOf the meta epoch of the image in which it was found
+     */
     record Found(CollectionImage collection, long asOf) {}
 
-    /** A row that is in. */
+    /** A row that was inserted. */
     record Inserted(long row, long value) {}
 
     private static final long CALL_MAX = 400 * World.MILLI;
     private static final long RETRIES = 4;
-    private static final int ROUNDS_MAX = 5; // of an insert whose ids somebody else has chosen
+    private static final int ROUNDS_MAX = 5; // maximum rounds of id collisions for one insert
     private static final long RECONCILE_AGAIN = 3 * World.SECOND;
 
     final String address;
@@ -48,7 +52,7 @@ final class CatalogCoordinator {
     private final World world;
     private final Chance chance;
     private final Map<CollectionId, IdBlock> blocks = new HashMap<>();
-    private final Map<CatalogGroup, Long> reconciled = new HashMap<>(); // epoch in which it was
+    private final Map<CatalogGroup, Long> reconciled = new HashMap<>(); // the group's epoch at its last reconciliation
     private final Map<CatalogGroup, Long> reconciledAt = new HashMap<>();
     private final Set<CatalogGroup> doubted = new HashSet<>();
     private final Set<CatalogGroup> reconciling = new HashSet<>();
@@ -67,7 +71,7 @@ final class CatalogCoordinator {
         start();
     }
 
-    /** Anew: what the process knew is gone. */
+    /** Starts or restarts the process, which loses all its state. */
     void start() {
         incarnation++;
         image = cluster.metadata.image();
@@ -79,13 +83,13 @@ final class CatalogCoordinator {
         lookAfter();
     }
 
-    /** What this coordinator knows by that name; null: no such collection. */
+    /** Looks up a collection in this coordinator's image. Returns null if there is none. */
     @Nullable Found find(CollectionName name) {
         CollectionImage collection = image.collection(name);
         return collection == null ? null : new Found(collection, image.metaEpoch());
     }
 
-    // ---- what clients ask for
+    // ---- client requests
 
     void create(CollectionName name) {
         propose(new Command.DeclareCollection(name, new CollectionSpec(4, ElementType.FLOAT32, null), null), accepted -> {
@@ -103,7 +107,11 @@ final class CatalogCoordinator {
         });
     }
 
-    /** A row without an id; it gets another if somebody has chosen the one that it was given. @param value and the next few are this request's */
+    /**
+     * Inserts a row with a generated id, and retries with a new id after a collision.
+     *
+     * @param value this value and the next few are reserved for this request
+     */
     void insert(Found into, long value, int round, Consumer<Inserted> done) {
         take(into, 0, id -> put(into, id, value, RETRIES, result -> {
             if (result == CatalogGroup.Insert.DONE) done.accept(new Inserted(id, value));
@@ -113,7 +121,11 @@ final class CatalogCoordinator {
         }));
     }
 
-    /** @param then hears what it came to; never, if nobody knows */
+    /**
+     * Inserts a row with an explicit id.
+     *
+     * @param then receives the result; never called if the outcome stays unknown
+     */
     void put(Found into, long id, long value, long retries, Consumer<CatalogGroup.Insert> then) {
         CatalogGroup group = cluster.group(into.collection(), id);
         cluster.ghost.sends(into, value);
@@ -149,7 +161,7 @@ final class CatalogCoordinator {
                         block.granted(granted.first(), granted.count());
                     }
                     case SimMetadata.Reply.Answered _ -> {
-                        return; // dropped meanwhile
+                        return; // the collection has been dropped
                     }
                     case SimMetadata.Reply.Refused(), SimMetadata.Reply.Unknown() -> {
                         if (tries == RETRIES) return;
@@ -171,7 +183,7 @@ final class CatalogCoordinator {
         });
     }
 
-    // ---- reconciling
+    // ---- reconciliation
 
     private void everywhere(CatalogRepair change) {
         for (CatalogGroup group : cluster.groups) {
@@ -192,7 +204,7 @@ final class CatalogCoordinator {
         later(300 * World.MILLI, this::lookAfter);
     }
 
-    /** It will be tried again. */
+    /** Abandons a reconciliation. It is retried later. */
     private void failed(CatalogGroup group) {
         reconciled.remove(group);
         reconciling.remove(group);
@@ -225,7 +237,7 @@ final class CatalogCoordinator {
                 reconciledAt.put(group, world.now());
                 reconciling.remove(group);
             }
-            case Step.MetadataIsOlder(var unknown) -> throw new Violation("the metadata knows what it gave away", group.id + " holds " + unknown);
+            case Step.MetadataIsOlder(var unknown) -> throw new Violation("groups hold only collections that the metadata allocated", group.id + " holds " + unknown);
         }
     }
 
@@ -255,7 +267,7 @@ final class CatalogCoordinator {
         });
     }
 
-    // ---- odds and ends
+    // ---- helpers
 
     private void send(CatalogGroup group, CatalogRepair change, Consumer<Boolean> done) {
         call(group, there -> {
@@ -264,7 +276,11 @@ final class CatalogCoordinator {
         }, did -> done.accept(did != null));
     }
 
-    /** @param then hears the answer; null: none came in time, and the work may have been done, or will be */
+    /**
+     * Calls a group over the simulated network.
+     *
+     * @param then receives the response, or null after a timeout; the work may then have been done, or may still be done later
+     */
     private <T> void call(CatalogGroup group, Function<CatalogGroup, @Nullable T> work, Consumer<@Nullable T> then) {
         boolean[] over = {false};
         long was = incarnation;
@@ -278,7 +294,7 @@ final class CatalogCoordinator {
                     then.accept(result);
                 });
             };
-            // Held up on its way, until long after anybody waits for it.
+            // Sometimes delay the request until long after the caller has timed out.
             if (chance.of(0.02)) world.after(chance.between(0, 3 * World.SECOND), arrive);
             else arrive.run();
         });

@@ -11,22 +11,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Knows every declaration, and which row was sent to which. A declaration is told by the moment at which its name was declared, not
- * by the collection's id: that ids keep declarations apart is what is to be shown.
- */
+/** The reference model of the catalog simulation. It records every declaration of a collection, and the declaration to which each row was sent. A declaration is identified by when its name was declared, not by the collection id, because the uniqueness of those ids is under test. */
 final class CatalogGhost {
 
     private record Acknowledged(long row, long value) {}
 
     private final Map<String, TreeMap<Long, Long>> declaredAt = new HashMap<>(); // name -> meta epoch -> number of the declaration
     private final Map<Long, Long> sentTo = new HashMap<>(); // value -> declaration
-    private final Map<Long, Set<Acknowledged>> acknowledged = new HashMap<>(); // of a declaration
+    private final Map<Long, Set<Acknowledged>> acknowledged = new HashMap<>(); // by declaration
     private final Set<String> given = new HashSet<>();
     private long declarations;
     long ids;
 
-    /** After every change of the metadata. */
+    /** Records new declarations. Called after every metadata change. */
     void look(ClusterImage before, ClusterImage after) {
         for (CollectionImage collection : after.collections().values()) {
             if (before.collection(collection.name()) != null) continue;
@@ -51,22 +48,22 @@ final class CatalogGhost {
         long asked = declaration(from.collection(), from.asOf());
         long sent = Objects.requireNonNull(sentTo.get(value));
         if (sent != asked) {
-            throw new Violation("no row of a dropped collection reappears", from.collection().name() + " row " + row + " is of declaration " + sent + ", asked was " + asked);
+            throw new Violation("no row of a dropped collection reappears", from.collection().name() + " row " + row + " belongs to declaration " + sent + ", but the read was for declaration " + asked);
         }
     }
 
     void gives(CatalogCoordinator.Found into, long id, String by) {
         ids++;
-        if (!given.add(declaration(into.collection(), into.asOf()) + "#" + id)) throw new Violation("an id is given once", by + " gives " + id + " of " + into.collection().name() + " again");
+        if (!given.add(declaration(into.collection(), into.asOf()) + "#" + id)) throw new Violation("an id is allocated only once", by + " allocates " + id + " of " + into.collection().name() + " again");
     }
 
-    /** When all is healed and quiet. */
+    /** Checks the final state, after all faults have ended and the cluster is idle. */
     void atTheEnd(CatalogWorld cluster) {
         ClusterImage image = cluster.metadata.image();
         var declared = new HashSet<>(image.collections().values().stream().map(CollectionImage::id).toList());
         for (CatalogGroup group : cluster.groups) {
             var holds = new HashSet<>(group.holdings().collections().stream().map(CollectionInfo::id).toList());
-            if (!holds.equals(declared)) throw new Violation("a group holds what is declared", group.id + " holds " + holds + ", declared are " + declared);
+            if (!holds.equals(declared)) throw new Violation("every group has exactly the declared collections", group.id + " has " + holds + ", but the metadata declares " + declared);
         }
         for (CollectionImage collection : image.collections().values()) {
             for (Acknowledged row : acknowledged.getOrDefault(declaration(collection, image.metaEpoch()), Set.of())) {

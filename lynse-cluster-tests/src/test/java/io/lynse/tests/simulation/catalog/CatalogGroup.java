@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A shard group as coordinators see it: one place that holds collections, away now and then. How it stays one place is another simulation's business. */
+/** A shard group as coordinators see it: a single store of collections that is sometimes unavailable. Replication within a group is covered by {@link Simulation}. */
 final class CatalogGroup {
 
-    /** What an insert came to. */
+    /** The result of an insert. */
     enum Insert { DONE, ID_TAKEN, NO_COLLECTION }
 
     private record Collection(CollectionInfo info, TreeMap<Long, Long> rows) {}
@@ -24,7 +24,7 @@ final class CatalogGroup {
     final String address;
     private final Map<CollectionId, Collection> collections = new HashMap<>();
     private final TreeSet<String> databases = new TreeSet<>();
-    private final Map<Long, Insert> results = new HashMap<>(); // by value, which stands for the write id
+    private final Map<Long, Insert> results = new HashMap<>(); // by value, which serves as the write id
     private long epoch = 1;
     private boolean up = true;
 
@@ -56,12 +56,16 @@ final class CatalogGroup {
         }
     }
 
-    /** @param value of one request: a retry brings the first result */
+    /**
+     * Inserts a row.
+     *
+     * @param value unique to the request; a retry returns the cached result
+     */
     Insert insert(CollectionId in, long row, long value) {
         Insert before = results.get(value);
         if (before != null) return before;
         Collection collection = collections.get(in);
-        if (collection == null) return Insert.NO_COLLECTION; // refused before it is appended: nothing is remembered
+        if (collection == null) return Insert.NO_COLLECTION; // rejected before it is appended, so no result is cached
         Insert result = collection.rows.putIfAbsent(row, value) == null ? Insert.DONE : Insert.ID_TAKEN;
         results.put(value, result);
         return result;
@@ -72,7 +76,7 @@ final class CatalogGroup {
         return collection == null ? null : collection.rows.get(row);
     }
 
-    /** The lowest id that no row of the collection reaches. */
+    /** Returns the lowest id above all rows of the collection. */
     long floor(CollectionId in) {
         Collection collection = collections.get(in);
         return collection == null || collection.rows.isEmpty() ? 0 : collection.rows.lastKey() + 1;

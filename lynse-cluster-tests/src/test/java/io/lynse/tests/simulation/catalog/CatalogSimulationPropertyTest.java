@@ -20,10 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/**
- * Collections that are dropped and come back while groups are away, and ids that nobody chose: no row reappears, none is lost, no id is given twice.
- * {@code -Dlynse.seeds=N} runs N seeds from {@code -Dlynse.seed=S} on.
- */
+/** Drops and re-creates collections while groups are down, and generates ids. Checks that no dropped row reappears, no row is lost, and no id is allocated twice. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}. */
 class CatalogSimulationPropertyTest {
 
     private static final long FIRST = Long.getLong("lynse.seed", 1);
@@ -42,10 +39,10 @@ class CatalogSimulationPropertyTest {
     }
 
     static final List<Arguments> PLANTED = List.of(
-            arguments("ids whose grant got lost are taken for those that come next", (Supplier<CatalogWorld.Bug>) ExpectsItsBlock::new, "an id is given once"),
-            arguments("a name that comes back gets its old id", (Supplier<CatalogWorld.Bug>) ReuseCollectionId::new, "no row of a dropped collection reappears"),
-            arguments("a group is compared with what the coordinator happens to know", (Supplier<CatalogWorld.Bug>) LocalImage::new, "the metadata knows what it gave away"),
-            arguments("a group that was reconciled is taken for reconciled until its next epoch", (Supplier<CatalogWorld.Bug>) OnceAnEpoch::new, "a group holds what is declared"));
+            arguments("a coordinator assumes which ids a lost allocation granted", (Supplier<CatalogWorld.Bug>) ExpectsItsBlock::new, "an id is allocated only once"),
+            arguments("a re-created collection gets its old id", (Supplier<CatalogWorld.Bug>) ReuseCollectionId::new, "no row of a dropped collection reappears"),
+            arguments("reconciliation uses the coordinator's unconfirmed image", (Supplier<CatalogWorld.Bug>) LocalImage::new, "groups hold only collections that the metadata allocated"),
+            arguments("a group is reconciled only once per epoch", (Supplier<CatalogWorld.Bug>) OnceAnEpoch::new, "every group has exactly the declared collections"));
 
     @ParameterizedTest(name = "{0}: {2}")
     @FieldSource("PLANTED")
@@ -82,7 +79,7 @@ class CatalogSimulationPropertyTest {
             return new Decision.Accepted(changed);
         }
 
-        /** The ids of rows go on, so that only the collection's own is used twice. */
+        /** Reuses only the collection id. Row ids keep increasing. */
         private static CollectionImage sameId(CollectionImage declared, long nextId) {
             return new CollectionImage(
                     new CollectionId(declared.name().collection().charAt(0)), declared.name(), declared.dimension(), declared.elementType(), declared.description(),

@@ -19,26 +19,23 @@ import io.lynse.tests.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * One run: coordinators that create, drop and re-create collections and give ids away, on two groups that are away now and then, with
- * metadata that answers late, or not; then peace, and a last look.
- */
+/** One run of the catalog simulation. Coordinators create, drop and re-create collections and generate ids. The two groups are sometimes down, and the metadata responds late or not at all. A fault-free period and a final check follow. */
 final class CatalogWorld {
 
-    /** What a coordinator does right; a planted mistake overrides one. */
+    /** Hooks for planted bugs. Each method returns the correct behavior, and a planted bug overrides one. */
     static class Bug extends PlantedBug {
 
-        /** Whether a collection is dropped from a group by an image that was asked for after the listing. */
+        /** Returns whether reconciliation drops a collection only according to an image that was confirmed after the group was listed. */
         boolean confirms() {
             return true;
         }
 
-        /** Whether a coordinator that was not told which ids it got takes those that it expects. */
+        /** Returns whether a coordinator that lost the response to an allocation uses the ids that it expected. */
         boolean expectsItsBlock() {
             return false;
         }
 
-        /** Whether a group is looked at now and then though nothing is known against it. */
+        /** Returns whether groups are also reconciled periodically, without a known reason. */
         boolean reconcilesAgain() {
             return true;
         }
@@ -71,7 +68,11 @@ final class CatalogWorld {
         for (int i = 1; i <= 2 + chance.below(2); i++) coordinators.add(new CatalogCoordinator(this, "c" + i));
     }
 
-    /** @throws Violation if a rule was broken; @return the world as it ended */
+    /**
+     * Runs one seed and returns the final state.
+     *
+     * @throws Violation if an invariant is violated
+     */
     static CatalogWorld run(long seed, Bug bug) {
         var cluster = new CatalogWorld(seed, bug);
         cluster.run();
@@ -105,7 +106,7 @@ final class CatalogWorld {
             CatalogCoordinator through = coordinators.get(chance.below(coordinators.size()));
             CatalogCoordinator.Found found = through.find(NAMES.get(chance.below(NAMES.size())));
             if (found != null) {
-                long value = lastValue += 10; // one for each round of an insert
+                long value = lastValue += 10; // reserves one value for each round of an insert
                 long chosen = chance.below(40);
                 switch (chance.below(4)) {
                     case 0 -> through.put(found, chosen, value, 4, result -> {

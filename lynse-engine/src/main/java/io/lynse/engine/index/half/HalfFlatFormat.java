@@ -16,12 +16,9 @@ import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.index.VectorEncoding;
 
 /**
- * A flat format for float32 fields whose values are all exact in float16: it keeps two bytes per component, and gives back what it was
- * given. Any other value is rounded.
+ * A flat vector format that stores float32 fields as float16, in two bytes per component. Values that float16 can represent are preserved exactly, and others are rounded.
  *
- * <p>The files are those of Lucene's flat format, headers, versions and checksums included: to it a row of n halves is a vector of 2n
- * bytes, little-endian. So merges copy bytes, and nothing is rounded twice. A reader that does not know of the halves finds a field
- * that is not what its description says, and refuses it.
+ * <p>The files use Lucene's flat format, including its headers, versions and checksums. A row of n float16 values is stored as a byte vector of length 2n, little-endian. Merges therefore copy bytes and never round twice. A reader that does not know this format rejects the field, because it does not match its field info.
  */
 public final class HalfFlatFormat extends FlatVectorsFormat {
 
@@ -30,7 +27,7 @@ public final class HalfFlatFormat extends FlatVectorsFormat {
     private final FlatVectorsScorer scorer;
     private final FlatVectorsFormat bytes;
 
-    /** @param scorer of float32 vectors; sees {@link HalfVectorValues} */
+    /** @param scorer a float32 scorer, which receives {@link HalfVectorValues} */
     public HalfFlatFormat(FlatVectorsScorer scorer) {
         super(NAME);
         this.scorer = scorer;
@@ -47,7 +44,7 @@ public final class HalfFlatFormat extends FlatVectorsFormat {
         return HalfFlatReader.open(bytes, state, scorer);
     }
 
-    /** The field as Lucene's flat format is to see it. */
+    /** Returns the field info of the byte vector field that Lucene's flat format stores. */
     static FieldInfo asBytes(FieldInfo field) {
         return new FieldInfo(
                 field.name, field.number, false, false, false, IndexOptions.NONE, DocValuesType.NONE, DocValuesSkipIndexType.NONE, -1,

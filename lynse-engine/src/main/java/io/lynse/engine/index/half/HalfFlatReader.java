@@ -13,7 +13,7 @@ import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.util.hnsw.RandomVectorScorer;
 
-/** Takes for float16 what lies there as bytes, see {@link HalfFlatFormat}. */
+/** Reads stored byte vectors as float16 vectors. See {@link HalfFlatFormat}. */
 final class HalfFlatReader extends FlatVectorsReader {
 
     private final FlatVectorsReader bytes;
@@ -47,7 +47,7 @@ final class HalfFlatReader extends FlatVectorsReader {
 
     @Override
     public RandomVectorScorer getRandomVectorScorer(String field, byte[] target) {
-        throw new UnsupportedOperationException("vectors of bytes");
+        throw new UnsupportedOperationException("byte vector queries are not supported");
     }
 
     @Override
@@ -55,7 +55,7 @@ final class HalfFlatReader extends FlatVectorsReader {
         return new HalfVectorValues(bytes.getByteVectorValues(field));
     }
 
-    /** The rows as they are stored, for merges. */
+    /** Returns the raw stored rows, for merges. */
     @Override
     public ByteVectorValues getByteVectorValues(String field) throws IOException {
         return bytes.getByteVectorValues(field);

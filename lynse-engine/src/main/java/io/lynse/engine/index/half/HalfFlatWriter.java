@@ -13,7 +13,7 @@ import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.MergeState;
 import org.apache.lucene.index.Sorter;
 
-/** Hands rows on as bytes, see {@link HalfFlatFormat}. */
+/** Converts vectors to float16 and writes them as byte vectors. See {@link HalfFlatFormat}. */
 final class HalfFlatWriter extends FlatVectorsWriter {
 
     private final FlatVectorsWriter bytes;
@@ -24,7 +24,7 @@ final class HalfFlatWriter extends FlatVectorsWriter {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // a field of bytes has byte[] values
+    @SuppressWarnings("unchecked") // A byte vector field has byte[] values.
     public FlatFieldVectorsWriter<?> addField(FieldInfo field) throws IOException {
         return new Field((FlatFieldVectorsWriter<byte[]>) bytes.addField(HalfFlatFormat.asBytes(field)), field.getVectorDimension());
     }
@@ -34,7 +34,7 @@ final class HalfFlatWriter extends FlatVectorsWriter {
         bytes.flush(maxDoc, sorted);
     }
 
-    /** The readers must be of this format, too: each is asked for its bytes. */
+    /** Copies the raw bytes, so all source segments must also use this format. */
     @Override
     public void mergeOneFlatVectorField(FieldInfo field, MergeState merge) throws IOException {
         bytes.mergeOneFlatVectorField(HalfFlatFormat.asBytes(field), merge);
@@ -72,7 +72,7 @@ final class HalfFlatWriter extends FlatVectorsWriter {
         @Override
         public void addValue(int document, float[] vector) throws IOException {
             StoredElements.write(ElementType.FLOAT16, vector, dimension, memory, 0);
-            in.addValue(document, row); // which copies it
+            in.addValue(document, row); // The delegate copies the array.
         }
 
         @Override
@@ -88,7 +88,7 @@ final class HalfFlatWriter extends FlatVectorsWriter {
 
         @Override
         public float[] copyValue(float[] vector) {
-            throw new UnsupportedOperationException("the bytes are copied");
+            throw new UnsupportedOperationException("the delegate copies the encoded bytes");
         }
 
         @Override

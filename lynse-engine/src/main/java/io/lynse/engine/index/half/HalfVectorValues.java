@@ -10,7 +10,7 @@ import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.Nullable;
 
-/** Rows of float16, widened one by one. For use by one thread, as Lucene's own; {@link #copy} gives another. */
+/** Float16 vectors that are converted to float32 on access. Like Lucene's implementations, this class is not thread-safe. Use {@link #copy} for another thread. */
 final class HalfVectorValues extends FloatVectorValues implements MappedVectors.Halves {
 
     private final ByteVectorValues bytes;
@@ -30,7 +30,7 @@ final class HalfVectorValues extends FloatVectorValues implements MappedVectors.
         return memory;
     }
 
-    /** Valid until the next call. */
+    /** Returns a shared array that is valid until the next call. */
     @Override
     public float[] vectorValue(int ordinal) throws IOException {
         if (memory != null) StoredElements.readHalves(memory, (long) ordinal * getVectorByteLength(), halves, vector, vector.length);

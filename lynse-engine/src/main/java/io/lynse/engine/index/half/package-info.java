@@ -1,4 +1,4 @@
-/** Vectors of float16 in Lucene's segments: two bytes per component on disk, float32 to whoever asks for one. */
+/** Float16 vector storage in Lucene segments. Components take two bytes on disk and are read as float32. */
 @NullMarked
 package io.lynse.engine.index.half;
 

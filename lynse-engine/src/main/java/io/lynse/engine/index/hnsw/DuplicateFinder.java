@@ -13,7 +13,7 @@ import org.apache.lucene.util.IORunnable;
  */
 final class DuplicateFinder {
 
-    /** The representative of a zero vector: no row. */
+    /** The marker that replaces the representative of a zero vector. */
     static final int ZERO = -1;
 
     /**

@@ -29,7 +29,7 @@ final class Duplicates {
     private final FixedBitSet unlinked;
     private final int[] unlinkedRepresentatives;
 
-    /** The representative in the upper half, the duplicate in the lower half; sorted. */
+    /** Sorted pairs, with the representative in the upper 32 bits and the duplicate in the lower 32 bits. */
     private final long[] pairs;
 
     private Duplicates(FixedBitSet unlinked, int[] unlinkedRepresentatives, long[] pairs) {

@@ -27,12 +27,12 @@ final class GraphBuilder {
      * @param newRows for each old row its node in the new graph, or {@link #REMOVED}
      * @param nodes   the nodes of the new graph that the old graph provides
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Source(GraphReader reader, int[] newRows, FixedBitSet nodes) {}
 
     private GraphBuilder() {}
 
-    /** @param representatives for each merged row, see {@link DuplicateFinder#representatives} */
+    /** @param representatives the representative of each merged row, from {@link DuplicateFinder#representatives} */
     static OnHeapHnswGraph build(
             GraphSpec spec, MergeState merge, int[] representatives, RandomVectorScorerSupplier scorers)
             throws IOException {
@@ -41,7 +41,7 @@ final class GraphBuilder {
         Source source = largestSource(spec, merge, representatives);
         HnswGraphBuilder builder = source == null
                 ? HnswGraphBuilder.create(scorers, spec.m(), spec.efConstruction(), seed, rows)
-                : InitializedHnswGraphBuilder.fromGraph( // skips the nodes that it starts with
+                : InitializedHnswGraphBuilder.fromGraph( // This builder skips the nodes that it was initialized with.
                         scorers, spec.efConstruction(), seed, source.reader.graph(), source.newRows, source.nodes, rows,
                         merge::checkAborted);
         for (int row = 0; row < rows; row++) {

@@ -6,13 +6,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.util.IORunnable;
 
-/**
- * The graph builds of a node: one at a time, because a graph is built on the heap, and none that would not fit there. Counts them, too.
- * Safe for several threads.
- */
+/** Admission control and statistics for the graph builds of a node. Graphs are built on the heap, so only one build runs at a time, and a build that would not fit is rejected. Thread-safe. */
 public final class GraphBuilds {
 
-    /** Share of the heap that one graph may take while it is built. Requests take up to a quarter, see docs/limits.md. */
+    /** A graph build may use half of the heap. Requests use up to a quarter (see docs/limits.md). */
     private static final int HEAP_SHARE = 2;
 
     private static final long TURN_CHECK_MILLIS = 50;
@@ -22,34 +19,35 @@ public final class GraphBuilds {
 
     private final GraphTally tally = new GraphTally();
 
-    /** @param heapMax bytes of heap that one graph may take while it is built */
+    /** @param heapMax the heap in bytes that one graph build may use */
     public GraphBuilds(long heapMax) {
         this.heapMax = heapMax;
     }
 
-    /** Up to half of this process's heap. */
+    /** Returns an instance that allows a build to use half of the JVM's maximum heap. */
     public static GraphBuilds ofThisProcess() {
         return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     }
 
-    /** Bytes of heap that one graph may take while it is built. */
+    /** Returns the heap in bytes that one graph build may use. */
     public long heapMax() {
         return heapMax;
     }
 
-    /** Of all collections, those that are gone included. */
+    /** Returns the totals for all collections, including dropped ones. */
     public GraphTally.Counts counts() {
         return tally.counts();
     }
 
     /**
-     * Waits for its turn and builds.
-     * @param collection counts this build, too
-     * @param givenUp    throws when the graph is wanted no more
+     * Waits until no other build is running, then runs this one.
+     *
+     * @param collection the collection's counter, which is updated in addition to the node's
+     * @param givenUp throws if the build has been cancelled
      */
     void build(GraphTally collection, GraphSpec spec, int rows, GraphTally.Progress progress, IORunnable givenUp, IORunnable build) throws IOException {
-        // It was planned smaller. Given up, not failed: a failed merge closes Lucene's writer.
-        if (GraphHeap.bytes(rows, spec.m()) > heapMax) throw new MergePolicy.MergeAbortedException("a graph of " + rows + " rows would not fit into the heap");
+        // The merge is larger than planned. Abort it instead of failing it, because a failed merge closes the IndexWriter.
+        if (GraphHeap.bytes(rows, spec.m()) > heapMax) throw new MergePolicy.MergeAbortedException("a graph of " + rows + " rows would not fit in the heap");
         await(givenUp);
         long begin = System.nanoTime();
         tally.begin(rows, progress);
@@ -66,7 +64,7 @@ public final class GraphBuilds {
         }
     }
 
-    /** A merge that makes a graph could not be done. */
+    /** Records a failed graph merge. */
     void failed(GraphTally collection) {
         tally.failed();
         collection.failed();
@@ -79,7 +77,7 @@ public final class GraphBuilds {
             } while (!turn.tryAcquire(TURN_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new MergePolicy.MergeAbortedException("interrupted before its turn came");
+            throw new MergePolicy.MergeAbortedException("interrupted while waiting for another graph build");
         }
     }
 }

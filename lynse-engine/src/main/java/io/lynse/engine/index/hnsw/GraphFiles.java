@@ -57,7 +57,7 @@ final class GraphFiles {
         if (levels.size() == 1) levels.add(new int[] {graph.entryNode()});
     }
 
-    @SuppressWarnings("EnumOrdinal") // the format stores the ordinal
+    @SuppressWarnings("EnumOrdinal") // The file format stores the ordinal.
     void write(SegmentWriteState state, FieldInfo field) throws IOException {
         try (IndexOutput meta = create(state, "vem"); IndexOutput index = create(state, "vex")) {
             CodecUtil.writeIndexHeader(meta, META_CODEC, VERSION, state.segmentInfo.getId(), state.segmentSuffix);

@@ -1,33 +1,30 @@
 package io.lynse.engine.index.hnsw;
 
 /**
- * The heap that Lucene takes while it builds a graph, as an upper bound: every list of links full. Pure.
+ * Estimates an upper bound for the heap that Lucene uses to build a graph, assuming that every neighbor list is full.
  *
- * <p>A node has one list on the lowest level, for 2m + 1 links, and one for m + 1 links on each level above that it is drawn for. Levels
- * are drawn as the floor of an exponential variable of mean 1/ln m, so a node has 1/(m - 1) of them on average: next to none with the
- * default m of 16, one more list with 2. {@code GraphHeapIT} builds near the bound. Measured by {@code HnswGraphBuilder} on 50,000
- * random vectors (bytes per row; here): m 1: 296, 314; m 2: 383, 408; m 4: 290, 328; m 16: 357, 475. The lists of the last one were 60 % full.
+ * <p>A node has one list with 2m + 1 entries on level 0, and one with m + 1 entries on each of its upper levels. Its top level is the floor of an exponential variable with mean 1/ln m, so it has 1/(m - 1) upper levels on average. That is almost none for the default m of 16, and one for m = 2. {@code GraphHeapIT} builds a graph close to the bound.
  *
- * <p>From 32 GB of heap on references have eight bytes, which adds a seventh; the half of the heap that no graph may take has room for it.
+ * <p>These are the measured and estimated bytes per row for {@code HnswGraphBuilder} on 50,000 random vectors: 296 and 314 for m = 1, 383 and 408 for m = 2, 290 and 328 for m = 4, and 357 and 475 for m = 16. In the last case, the lists were 60% full.
  *
- * <p>Lucene copies vectors from file to file: their length does not count.
+ * <p>With a heap of 32 GB or more, references take eight bytes, which adds about one seventh. The half of the heap that builds may not use absorbs this. Lucene copies vectors from file to file, so their dimension does not matter.
  */
 final class GraphHeap {
 
-    /** The graph's reference to a node, the array of its lists, and a number in each of what renumbers it and what tells its place in the file. */
+    /** The overhead per node: the graph's reference, the array of its lists, and one entry each in the ordinal map and the file offset table. */
     private static final long NODE_BYTES = 40;
 
-    /** The list, its two arrays with what wraps them, and who counts its bytes; with references of four bytes. */
+    /** The overhead per neighbor list: the list, its two arrays with their wrappers, and its memory accounting. Assumes four-byte references. */
     private static final long LIST_BYTES = 152;
 
-    /** A neighbour's number and its score. */
+    /** One neighbor's node id and score. */
     private static final long LINK_BYTES = Integer.BYTES + Float.BYTES;
 
     private GraphHeap() {}
 
-    /** @param m links of a node on the upper levels, at least 1 */
+    /** @param m the maximum number of links per node on the upper levels, at least 1 */
     static long bytes(long rows, int m) {
-        double upper = m == 1 ? 1 / (Math.E - 1) : 1.0 / (m - 1); // Lucene draws for m = 1 as if its logarithm were 1
+        double upper = m == 1 ? 1 / (Math.E - 1) : 1.0 / (m - 1); // For m = 1, Lucene uses 1 instead of ln m.
         double node = NODE_BYTES + list(2L * m + 1) + upper * list(m + 1L);
         return Math.round(rows * node);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.SegmentCommitInfo;
 
-/** A merge whose segment gets a graph. */
+/** A merge that builds a graph for the merged segment. */
 final class GraphMerge extends MergePolicy.OneMerge {
 
     private final GraphSpec spec;
@@ -25,7 +25,11 @@ final class GraphMerge extends MergePolicy.OneMerge {
         return finished;
     }
 
-    /** To be called on the thread of the merge. @return whether it is the first time */
+    /**
+     * Marks the merge as failed. Call only on the merge thread.
+     *
+     * @return true on the first call
+     */
     boolean fail() {
         boolean first = !failed;
         failed = true;
@@ -35,7 +39,7 @@ final class GraphMerge extends MergePolicy.OneMerge {
     @Override
     public void setMergeInfo(SegmentCommitInfo info) {
         super.setMergeInfo(info);
-        if (info != null) spec.describe(info.info); // Lucene takes the info away again when the merge ends
+        if (info != null) spec.describe(info.info); // Lucene sets the info to null when the merge ends.
     }
 
     @Override

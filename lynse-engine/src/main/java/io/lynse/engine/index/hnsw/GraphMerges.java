@@ -23,30 +23,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The merges of one collection, as Lucene schedules them: tiered as long as everything is flat; under a wanted graph what
- * {@link GraphPlan} says, and tiered among the flat segments beside it. Safe for several threads.
+ * The merge policy and scheduler of one collection. Without a graph index, merges are tiered. With one, {@link GraphPlan} selects the graph merges, and the remaining flat segments are merged in tiers. Thread-safe.
  *
- * <p>A merge that cannot write (the disk is full, say) is given up, and none is begun for a minute.
+ * <p>A merge that cannot write, for example on a full disk, is aborted, and no merge starts for one minute.
  */
 public final class GraphMerges {
 
     private static final Logger log = LoggerFactory.getLogger(GraphMerges.class);
 
-    /** Flat merges that may queue before folds wait for them. The second thread is for flat merges while a graph is built. */
+    /** The number of merges that may be pending before flushes stall. The second thread runs flat merges during a graph build. */
     private static final int MERGES_MAX = 6;
 
     private static final int THREADS_MAX = 2;
 
-    /** After a merge that could not write. */
+    /** The backoff after a merge fails to write. */
     public static final Duration PAUSE = Duration.ofMinutes(1);
 
-    /** What follows on a merge. Called on its thread, which must not wait for anything. */
+    /** Receives merge events. It is called on the merge thread and must not block. */
     public interface Owner {
 
-        /** Whatever came of it. */
+        /** Called when a merge ends, whatever its outcome. */
         void ended();
 
-        /** It could not write: {@link #ended} comes too. When the {@link #PAUSE} is over, somebody should have the writer look for merges. */
+        /** Called when a merge fails to write, in addition to {@link #ended}. The listener should trigger merge selection again after {@link #PAUSE}. */
         void failed();
     }
 
@@ -61,7 +60,7 @@ public final class GraphMerges {
     private volatile @Nullable Failure failure;
     private volatile @Nullable GraphMerge proposed;
 
-    /** @param tally counts the builds of this collection */
+    /** @param tally counts the graph builds of this collection */
     public GraphMerges(GraphBuilds builds, GraphTally tally, Owner owner) {
         this(builds, tally, owner, System::nanoTime);
     }
@@ -73,7 +72,7 @@ public final class GraphMerges {
         this.clock = clock;
     }
 
-    /** Has a writer merge by these rules. */
+    /** Installs this merge policy and scheduler in a writer configuration. */
     public void configure(IndexWriterConfig config) {
         var scheduler = new Scheduler();
         scheduler.setMaxMergesAndThreads(MERGES_MAX, THREADS_MAX);
@@ -82,7 +81,7 @@ public final class GraphMerges {
         config.setMergePolicy(policy);
     }
 
-    /** From now on merges make this graph, or none. One that is being built and wanted no more is given up. */
+    /** Sets the graph that later merges build, or none if null. Aborts a running build of a different graph. */
     public void want(@Nullable GraphSpec spec) {
         failure = null;
         wanted = spec;
@@ -90,12 +89,12 @@ public final class GraphMerges {
         if (running != null && !running.spec().equals(spec)) running.setAborted();
     }
 
-    /** What was built since this was opened. */
+    /** Returns the build counts since the collection was opened. */
     public GraphTally.Counts counts() {
         return tally.counts();
     }
 
-    /** How the segments of a reader stand to what is wanted. */
+    /** Returns the state of the requested index for the reader's segments. */
     public IndexState state(DirectoryReader reader) {
         GraphSpec spec = wanted;
         if (spec == null) return IndexState.NONE;
@@ -117,7 +116,7 @@ public final class GraphMerges {
         return new IndexState(phase, rows, linked, problem);
     }
 
-    /** What failed before the pause is forgotten when it is over: the next attempt shows whether it fails still. */
+    /** Returns whether merges are backing off. The failure is cleared when the backoff ends, so that the next merge tests the disk again. */
     private boolean isPaused() {
         Failure failed = failure;
         if (failed == null) return false;
@@ -127,8 +126,8 @@ public final class GraphMerges {
     }
 
     private IndexState.Problem tooLarge(GraphPlan.TooLarge large) {
-        return new IndexState.Problem(IndexState.Cause.HEAP, "a graph of " + large.rows() + " rows needs about " + (large.heapBytes() >> 20) + " MiB of heap while it is built, and "
-                + (builds.heapMax() >> 20) + " MiB are allowed; start the node with a larger heap (-Xmx)");
+        return new IndexState.Problem(IndexState.Cause.HEAP, "building a graph of " + large.rows() + " rows needs about " + (large.heapBytes() >> 20) + " MiB of heap, but the limit is "
+                + (builds.heapMax() >> 20) + " MiB; start the node with a larger heap (-Xmx)");
     }
 
     private static GraphPlan.Segment segment(SegmentCommitInfo info, int live, GraphSpec spec, boolean merging) {
@@ -176,7 +175,7 @@ public final class GraphMerges {
             return specification;
         }
 
-        /** Tiered among what has no graph, one at a time: so they never queue up behind a build and hold up the folds. */
+        /** Selects a tiered merge among the flat segments. Only one runs at a time, so that merges never queue behind a build and stall flushes. */
         private @Nullable MergeSpecification flat(MergeTrigger trigger, SegmentInfos infos, MergeContext context, GraphSpec spec)
                 throws IOException {
             var rest = new SegmentInfos(infos.getIndexCreatedVersionMajor());
@@ -205,7 +204,7 @@ public final class GraphMerges {
             boolean done = false;
             try {
                 super.doMerge(source, merge);
-                done = true; // or wanted no more
+                done = true; // Also reached if the merge was aborted.
             } finally {
                 if (!done) count(merge);
                 owner.ended();
@@ -222,14 +221,14 @@ public final class GraphMerges {
         }
 
         private MergePolicy.MergeAbortedException giveUp(MergePolicy.OneMerge merge, IOException failed) {
-            if (failure == null) log.atWarn().addKeyValue("rows", merge.totalNumDocs()).setCause(failed).log("merge given up, it cannot write");
-            failure = new Failure(new IndexState.Problem(IndexState.Cause.DISK, "a merge could not be written: " + failed.getMessage()), clock.getAsLong());
+            if (failure == null) log.atWarn().addKeyValue("rows", merge.totalNumDocs()).setCause(failed).log("merge aborted after a write error");
+            failure = new Failure(new IndexState.Problem(IndexState.Cause.DISK, "cannot write the merged segment: " + failed.getMessage()), clock.getAsLong());
             count(merge);
             owner.failed();
-            return new MergePolicy.MergeAbortedException("cannot write: " + failed.getMessage());
+            return new MergePolicy.MergeAbortedException("cannot write the merged segment: " + failed.getMessage());
         }
 
-        /** By default this would end up on the console. The writer is closed by now, and the collection will say so. */
+        /** Logs the failure instead of printing it to the console. The writer is already closed, and the collection will report that. */
         @Override
         protected void handleMergeException(Throwable failed) {
             log.atError().setCause(failed).log("merge failed");

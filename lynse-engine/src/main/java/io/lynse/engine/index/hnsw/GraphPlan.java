@@ -4,47 +4,48 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * What to do next so that the rows of a collection are found through a graph: one big segment has it, and what was written since lies in
- * a tail of small flat segments, which is scanned. A tail that has grown is merged into the big segment, which costs a rewrite of all its
- * vectors and the links of the new ones. Pure.
- */
+/** Decides the next merge for a collection with a graph index. One large segment has the graph. Newer rows form a tail of small flat segments, which searches scan. When the tail grows too large, it is merged into the large segment. That rewrites all vectors, but only links the new ones. The decision is a pure function. */
 sealed interface GraphPlan {
 
-    /** From here on a graph is worth it: a scan of fewer rows takes no longer than the walk. */
+    /** The minimum number of rows for a graph. Scanning fewer rows is as fast as a graph search. */
     int GRAPH_ROWS_MIN = 2_048;
 
-    /** The tail may have as many rows, or this part of the graph's, if that is more. */
+    /** The tail is merged when it reaches this many rows or 1/{@link #TAIL_SHARE} of the graph's rows, whichever is larger. */
     int TAIL_ROWS_MIN = 2_048;
 
     int TAIL_SHARE = 32;
 
-    /** A graph this part of whose rows is gone is written anew. Lucene keeps its links up to 40 % and mends them. */
+    /** A graph segment is rewritten when more than one in this many rows is deleted. Lucene repairs and reuses the links if at most 40% are deleted. */
     int GONE_SHARE = 5;
 
-    /** @param rows gone ones included; {@code live} without; @param graph whether it has the graph that is wanted; @param merging whether it is being merged */
+    /**
+     * @param rows the number of rows, including deleted ones
+     * @param live the number of rows, excluding deleted ones
+     * @param graph whether the segment has the requested graph
+     * @param merging whether the segment is being merged
+     */
     record Segment(String name, int rows, int live, boolean graph, boolean merging) {}
 
-    /** Nothing. */
+    /** No merge is needed. */
     record Settled() implements GraphPlan {}
 
-    /** Merge these, in the order given, into a segment with a graph. */
+    /** Merge these segments, in this order, into one segment with a graph. */
     record Merge(List<String> segments, int rows) implements GraphPlan {
         public Merge {
             segments = List.copyOf(segments);
         }
     }
 
-    /** First let the merges end that take rows from under it. */
+    /** Wait until the running merges of the required segments have finished. */
     record Wait() implements GraphPlan {}
 
-    /** Should be merged, but the graph would not fit into the heap. */
+    /** A merge is due, but the graph would not fit in the heap. */
     record TooLarge(long rows, long heapBytes) implements GraphPlan {}
 
     static GraphPlan of(List<Segment> segments, int m, long heapMax) {
         List<Segment> tail = segments.stream().filter(segment -> !segment.graph && segment.live > 0).toList();
         long tailRows = live(tail);
-        // The largest first: one graph is searched in the time that two halves of it would take each.
+        // Prefer the largest graph, because searching one graph takes about as long as searching each of two halves.
         List<Segment> graphs = segments.stream().filter(Segment::graph).sorted(Comparator.comparingInt(Segment::live).reversed()).toList();
         if (graphs.isEmpty()) return tailRows < GRAPH_ROWS_MIN ? new Settled() : merge(tail, tailRows, m, heapMax);
         Segment largest = graphs.getFirst();

@@ -16,16 +16,13 @@ import org.apache.lucene.search.TopKnnCollector;
 import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds neighbours through the graph of a segment, by Lucene's own search. Rows that are not live are walked over and not found. What
- * it finds are candidates: their scores are the caller's to compute. Pure, but for what it reads.
- */
+/** Searches the graph of one segment with Lucene's HNSW search. Rows that are not live are traversed but not returned. The results are candidates, and the caller computes their exact scores. Stateless. */
 public final class GraphSearch {
 
-    /** Rows that the walk looks at per candidate that it keeps, about. With fewer live rows a scan is the shorter way. */
+    /** The approximate number of nodes visited per beam entry. A scan is faster if there are fewer live rows than visits. */
     private static final int VISITS_PER_CANDIDATE = 16;
 
-    /** Below one live row in so many the walk passes mostly over others. */
+    /** If fewer than one in this many rows is live, the search would mostly traverse rejected nodes. */
     private static final int LIVE_SHARE = 16;
 
     /**
@@ -36,25 +33,26 @@ public final class GraphSearch {
 
     private GraphSearch() {}
 
-    /** Rows that a walk looks at where all may be found, about. */
+    /** Returns the approximate number of nodes that an unfiltered search visits. */
     public static long visits(int beam) {
         return (long) beam * VISITS_PER_CANDIDATE;
     }
 
-    /** Whether the segment has a graph of this metric. */
+    /** Returns whether the segment has a graph for this metric. */
     public static boolean serves(LeafReader reader, Metric metric) {
         return reader instanceof SegmentReader segment && metric == GraphSpec.metricOf(segment.getSegmentInfo().info);
     }
 
     /**
-     * @param reader    of a segment that has a graph of the wanted metric
-     * @param query     finite
-     * @param beam      candidates that the walk keeps
-     * @param k         fewer than this, although there are more, are no answer
-     * @param live      which rows may be found; null: all
-     * @param liveCount how many these are
-     * @return documents in ascending order; null: scan the segment, it is shorter or the graph does not reach enough.
-     *         Each document also represents its {@link #duplicatesOf duplicates}, and may itself not be live.
+     * Finds the candidates for a query.
+     *
+     * @param reader a segment that has a graph for the query's metric
+     * @param query a vector with finite components
+     * @param beam the number of candidates that the search keeps
+     * @param k the minimum number of rows to find, if the segment has that many
+     * @param live the rows that may be returned, or null for all
+     * @param liveCount the number of rows that may be returned
+     * @return the documents in ascending order, or null if the caller should scan because that is faster or the graph found too few rows. Each document also represents its {@link #duplicatesOf duplicates}, and may itself not be live.
      */
     public static int @Nullable [] candidates(LeafReader reader, float[] query, int beam, int k, @Nullable Bits live, int liveCount)
             throws IOException {
@@ -122,7 +120,7 @@ public final class GraphSearch {
 
         @Override
         public DocIdSetIterator iterator() {
-            throw new UnsupportedOperationException("vectors are asked for one by one");
+            throw new UnsupportedOperationException("graph search uses only random access");
         }
 
         @Override

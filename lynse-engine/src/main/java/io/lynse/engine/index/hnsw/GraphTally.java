@@ -2,30 +2,30 @@ package io.lynse.engine.index.hnsw;
 
 import java.time.Duration;
 
-/** Counts the graph builds of a collection, or of a node, since it was opened. Safe for several threads. */
+/** Counts the graph builds of a collection or a node since it was opened. Thread-safe. */
 public final class GraphTally {
 
     /**
-     * @param started   builds that got their turn
-     * @param completed of these
-     * @param failed    builds that were wanted and could not be done; one that is wanted no more is none of these
-     * @param rows      of the build that runs; 0: none does
-     * @param linked    rows of it that have their links
-     * @param spent     time of all builds that have ended, however they did
+     * @param started the builds that have started running
+     * @param completed the builds that have completed
+     * @param failed the builds that have failed, excluding cancelled ones
+     * @param rows the number of rows in the running build, or 0 if none is running
+     * @param linked the number of those rows that are already linked
+     * @param spent the total duration of all finished builds, whatever their outcome
      */
     public record Counts(long started, long completed, long failed, int rows, int linked, Duration spent) {
 
-        /** Part of the running build that is done, 0 to 1; 0: none runs. */
+        /** Returns the completed fraction of the running build, from 0 to 1, or 0 if none is running. */
         public double progress() {
             return rows == 0 ? 0 : (double) linked / rows;
         }
     }
 
-    /** How far one build is. Written by its thread, read by all. */
+    /** The progress of one build. Written by the build thread and readable by any thread. */
     static final class Progress {
         private volatile int linked;
 
-        /** Nodes are linked in ascending order; that of others is asked for in between, and lower. */
+        /** Records that a node is being scored. Nodes are linked in ascending order, so lower ordinals do not indicate progress. */
         void at(int ordinal) {
             if (ordinal >= linked) linked = ordinal + 1;
         }

@@ -20,10 +20,7 @@ import org.apache.lucene.store.IOContext;
 import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 
-/**
- * Writes the vectors and the graph of a merged segment, which has one vector field. The vectors are copied at once.
- * The build then waits for its turn, because only one graph is on the heap at a time. It stops if the merge is aborted.
- */
+/** Writes the vectors and the graph of a merged segment, which has one vector field. The vectors are copied immediately. The graph build then waits for any other build to finish, because only one graph may be on the heap at a time. It stops if the merge is aborted. */
 final class GraphWriter extends KnnVectorsWriter {
 
     private final SegmentWriteState state;
@@ -68,12 +65,12 @@ final class GraphWriter extends KnnVectorsWriter {
 
     @Override
     public KnnFieldVectorsWriter<?> addField(FieldInfo field) {
-        throw new IllegalStateException("a segment with a graph comes from a merge");
+        throw new IllegalStateException("only merges can write a segment with a graph");
     }
 
     @Override
     public void flush(int maxDoc, Sorter.DocMap sorted) {
-        throw new IllegalStateException("a segment with a graph comes from a merge");
+        throw new IllegalStateException("only merges can write a segment with a graph");
     }
 
     /** Completes the vector files. The graph is built from these files, so this runs before the build too. */

@@ -3,13 +3,13 @@ package io.lynse.engine.index.hnsw;
 import io.lynse.model.ElementType;
 import org.jspecify.annotations.Nullable;
 
-/** {@link VectorsFormat} for collections of float16. It has a name of its own, so that nobody takes the vectors of one for the other's. */
+/** The {@link VectorsFormat} for float16 collections. It has a distinct name, so that float16 vectors are never read as float32. */
 public final class HalfVectorsFormat extends VectorsFormat {
 
-    /** Stands in file names and is looked up when a segment is opened: never to be changed. */
+    /** Must never change: it appears in file names, and Lucene looks it up when it opens a segment. */
     private static final String NAME = "LynseHalfVectors";
 
-    /** For reading, as Lucene's service loader makes it. */
+    /** Creates a read-only instance. Called by Lucene's service loader. */
     public HalfVectorsFormat() {
         this(null, new GraphTally());
     }

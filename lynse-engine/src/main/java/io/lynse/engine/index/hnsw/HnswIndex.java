@@ -6,24 +6,24 @@ import io.lynse.model.IndexParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HNSW index that a collection wants. Names and defaults of the parameters are the wire contract's (7.5), but for the beam.
+ * The HNSW index requested for a collection. Parameter names and defaults match LynseDB, except for the default beam width.
  *
- * @param beam candidates that a search keeps at least; the client's k and nprobe may ask for more
+ * @param beam the minimum number of candidates that a search keeps. The request's k and nprobe can raise it.
  */
 public record HnswIndex(GraphSpec graph, int beam) {
 
     static final int M = 16;
     static final int EF_CONSTRUCTION = 128;
 
-    /** recall@10 on 61,436 x 384 real embeddings: 32 0.951, 50 (the original's default) 0.971, 64 0.979, 100 0.986. */
+    /** The default beam width. On 61,436 real embeddings of 384 dimensions, recall@10 is 0.951 at 32, 0.971 at 50 (LynseDB's default), 0.979 at 64 and 0.986 at 100. */
     static final int BEAM = 64;
 
-    /** The index that a mode means; null when it is none, or one that this engine answers exactly. */
+    /** Returns the index for a mode, or null if there is no mode or the engine serves it with exact search. */
     public static @Nullable HnswIndex of(@Nullable IndexMode mode, IndexParameters given) {
         if (mode == null || !mode.walksGraph()) return null;
         int m = given.whole(IndexParameter.M, M);
         int efConstruction = given.whole(IndexParameter.EF_CONSTRUCTION, EF_CONSTRUCTION);
-        // Lucene draws levels without a bound: MAX_LEVEL means nothing here.
+        // MAX_LEVEL is ignored, because Lucene does not limit the number of levels.
         return new HnswIndex(new GraphSpec(mode.metric(), m, efConstruction), given.whole(IndexParameter.EF_SEARCH, BEAM));
     }
 }

@@ -1,9 +1,9 @@
 package io.lynse.engine.index.hnsw;
 
 /**
- * The index of one collection in figures.
+ * Statistics for the index of one collection.
  *
- * @param builds   of this collection, since it was opened
- * @param unlinked live rows that searches scan because no graph has them, at most; 0 when no graph is wanted
+ * @param builds the collection's build counts since it was opened
+ * @param unlinked an upper bound for the live rows that searches must scan because no graph covers them, or 0 if no graph is requested
  */
 public record IndexFigures(IndexState state, GraphTally.Counts builds, long unlinked) {}

@@ -4,34 +4,34 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How searches of a collection are answered now. Whatever it says, they are answered rightly: what has no graph is scanned.
+ * The current state of a collection's index. Searches work in every state, because rows without a graph are scanned.
  *
- * @param rows    rows in segments
- * @param linked  of these, rows in graphs of the wanted kind
- * @param problem why the index does not grow any more; null: nothing stands in its way
+ * @param rows the number of rows in segments
+ * @param linked the number of those rows that are in a graph of the requested kind
+ * @param problem what prevents the index from being built or extended, or null if nothing does
  */
 public record IndexState(Phase phase, long rows, long linked, @Nullable Problem problem) {
 
     public enum Phase {
-        /** No graph is wanted: everything is scanned. */
+        /** No graph is requested, and all rows are scanned. */
         NONE,
-        /** The first graph is not there yet. */
+        /** The first graph is not ready yet. */
         BUILDING,
-        /** There is a graph, or so few rows that none is worth it. */
+        /** A graph exists, or there are too few rows to need one. */
         READY,
-        /** There is no graph and none will come, see {@link #problem}. */
+        /** No graph exists, and {@link #problem} prevents building one. */
         FAILED;
 
-        /** As metrics call it. */
+        /** Returns the label value used in metrics. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     public enum Cause {
-        /** The graph would not fit into the heap while it is built. */
+        /** Building the graph would exceed the heap limit. */
         HEAP,
-        /** The disk refused what a merge wrote. It is tried again. */
+        /** A merge failed with a write error. It will be retried. */
         DISK;
 
         public String text() {
@@ -39,16 +39,16 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
         }
     }
 
-    /** @param text for people, with what they can do about it */
+    /** @param text a message for the operator, including how to fix the problem */
     public record Problem(Cause cause, String text) {}
 
     static final IndexState NONE = new IndexState(Phase.NONE, 0, 0, null);
 
-    /** For people. */
+    /** Returns a human-readable summary. */
     public String text() {
         String what = switch (phase) {
             case NONE, FAILED -> "exact";
-            case BUILDING -> "building, " + rows + " rows are scanned until it is done";
+            case BUILDING -> "building, scanning " + rows + " rows until the graph is ready";
             case READY -> "ready, " + linked + " of " + rows + " rows in the graph";
         };
         return problem == null ? what : what + ": " + problem.text;

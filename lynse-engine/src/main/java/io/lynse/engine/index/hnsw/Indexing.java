@@ -28,29 +28,29 @@ public final class Indexing implements AutoCloseable {
         return builds;
     }
 
-    /** @param checkpoint asks for one, and does not wait: a graph that no commit knows would be built again after a crash */
+    /** @param checkpoint requests a checkpoint without blocking. An uncommitted graph would have to be rebuilt after a crash. */
     public void onBuilt(Runnable checkpoint) {
         built = checkpoint;
     }
 
-    /** To be called when a graph came into use. */
+    /** Called when a new graph has been published. */
     public void built() {
         built.run();
     }
 
-    /** Runs the task soon; not at all when the node is stopping. */
+    /** Runs the task asynchronously. Drops it if the node is shutting down. */
     private void followUp(Runnable task) {
         // If the task is cancelled, the next start finds the merged files or merges again.
         tasks.execute(task);
     }
 
-    /** As {@link #followUp}, when {@link GraphMerges#PAUSE} is over. */
+    /** Like {@link #followUp}, but waits for {@link GraphMerges#PAUSE} first. */
     private void afterPause(Runnable task) {
         // If the task is cancelled, the next start merges again.
         tasks.schedule(task, GraphMerges.PAUSE);
     }
 
-    /** Has the task run after every merge of a collection, and again when one could not write and the pause is over. */
+    /** Returns a listener that runs the task after every merge, and again after the backoff that follows a write failure. */
     public GraphMerges.Owner following(Runnable task) {
         return new GraphMerges.Owner() {
             @Override

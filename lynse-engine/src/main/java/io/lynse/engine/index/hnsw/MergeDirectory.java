@@ -9,16 +9,12 @@ import org.apache.lucene.store.FilterIndexOutput;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexOutput;
 
-/**
- * Where a merge writes. Lucene closes its writer for good when a merge fails; one that was given up is forgotten, with its files. A
- * disk without room for a merge has lost nothing: the rows lie in the segments that were to be merged. So a write that fails here
- * gives the merge up.
- */
+/** Converts write errors during a merge into a merge abort. A failed merge permanently closes Lucene's writer, but an aborted merge only discards its files. Running out of disk space during a merge loses no data, because the rows are still in the source segments. */
 final class MergeDirectory extends FilterDirectory {
 
     private final Function<IOException, MergeAbortedException> givenUp;
 
-    /** @param givenUp told why; makes the exception that ends the merge */
+    /** @param givenUp receives the write error and returns the exception that aborts the merge */
     MergeDirectory(Directory in, Function<IOException, MergeAbortedException> givenUp) {
         super(in);
         this.givenUp = givenUp;

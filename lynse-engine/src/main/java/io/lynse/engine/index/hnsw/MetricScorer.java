@@ -13,11 +13,9 @@ import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
 /**
- * Lucene's scorer with a metric of our choice. Lucene fixes a field's similarity function for the life of the index; ours comes with
- * the index mode, later, and may change, so the function that Lucene passes is ignored.
+ * Wraps Lucene's scorer to use the collection's metric. Lucene fixes a field's similarity function for the life of the index, but the metric is set later by the index mode and can change. The function that Lucene passes in is therefore ignored.
  *
- * <p>Where float32 gives no number (a zero vector has no direction, products of huge components cancel), Lucene's scorer says NaN,
- * which its queues take for the best score there is. Such a pair gets the score of unrelated vectors instead.
+ * <p>Lucene's scorer returns NaN if the float32 result is undefined, for example for the cosine of a zero vector or when huge products cancel. Lucene's queues rank NaN as the best score, so this class replaces it with the score of unrelated vectors.
  */
 final class MetricScorer implements FlatVectorsScorer {
 
@@ -31,15 +29,15 @@ final class MetricScorer implements FlatVectorsScorer {
         this(metric, ordinal -> {});
     }
 
-    /** @param progress told of the vectors whose links are chosen, while a graph is built */
+    /** @param progress receives the ordinal of each vector that is being linked during a graph build */
     MetricScorer(Metric metric, IntConsumer progress) {
         this.progress = progress;
         function = switch (metric) {
-            // Of vectors of any length: the inner product, mapped to positive numbers.
+            // Maps the inner product of unnormalized vectors to a positive score.
             case IP -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
             case L2 -> VectorSimilarityFunction.EUCLIDEAN;
             case COSINE -> VectorSimilarityFunction.COSINE;
-            default -> throw new IllegalArgumentException("no graph for " + metric);
+            default -> throw new IllegalArgumentException("HNSW does not support the metric " + metric);
         };
         unrelated = metric == Metric.COSINE ? 0.5f : 0;
     }
@@ -58,7 +56,7 @@ final class MetricScorer implements FlatVectorsScorer {
 
     @Override
     public RandomVectorScorer getRandomVectorScorer(VectorSimilarityFunction ignored, KnnVectorValues vectors, byte[] target) {
-        throw new UnsupportedOperationException("vectors of bytes");
+        throw new UnsupportedOperationException("byte vector queries are not supported");
     }
 
     private RandomVectorScorerSupplier supplier(RandomVectorScorerSupplier in) {

@@ -19,23 +19,20 @@ import org.apache.lucene.index.SegmentWriteState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a collection's vectors lie in a segment: flat, or flat with an HNSW graph beside them. The segment's description says which
- * ({@link GraphSpec}): whoever begins a segment decides, by writing it there. A fold writes flat; a {@link GraphMerge} asks for a graph.
+ * The vector format of a segment: flat vectors, optionally with an HNSW graph. The segment's {@link GraphSpec} attributes, set when the segment is created, decide which. A flush writes flat segments, and a {@link GraphMerge} requests a graph.
  *
- * <p>The files are Lucene's: {@code .vec} and {@code .vemf} of its flat format, {@code .vex} and {@code .vem} of its HNSW format. Only
- * the name under which Lucene finds this class at reading is ours, because the metric of a graph is not the field's. This class
- * is for vectors of float32, {@link HalfVectorsFormat} for those of float16.
+ * <p>The files use Lucene's formats: {@code .vec} and {@code .vemf} for flat vectors, and {@code .vex} and {@code .vem} for the graph. Only the format name is custom, because a graph's metric can differ from the field's similarity function. This class stores float32 vectors, and {@link HalfVectorsFormat} stores float16.
  */
 public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFormat {
 
-    /** Stands in file names and is looked up when a segment is opened: never to be changed. */
+    /** Must never change: it appears in file names, and Lucene looks it up when it opens a segment. */
     private static final String NAME = "LynseVectors";
 
     private final ElementType elements;
     private final @Nullable GraphBuilds builds;
     private final GraphTally tally;
 
-    /** For reading, as Lucene's service loader makes it. */
+    /** Creates a read-only instance. Called by Lucene's service loader. */
     public VectorsFormat() {
         this(NAME, ElementType.FLOAT32, null, new GraphTally());
     }
@@ -47,7 +44,12 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
         this.tally = tally;
     }
 
-    /** For writing. @param builds takes turns with the other collections of the node; @param tally counts those of this one */
+    /**
+     * Creates an instance that can write segments.
+     *
+     * @param builds serializes graph builds across the node's collections
+     * @param tally counts the builds of this collection
+     */
     public static VectorsFormat writing(ElementType elements, GraphBuilds builds, GraphTally tally) {
         return switch (elements) {
             case FLOAT32 -> new VectorsFormat(NAME, elements, builds, tally);
@@ -59,7 +61,7 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
     public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
         GraphSpec spec = GraphSpec.of(state.segmentInfo);
         if (spec == null) return withoutGraph().fieldsWriter(state);
-        if (builds == null) throw new IllegalStateException("this instance is for reading");
+        if (builds == null) throw new IllegalStateException("this format instance is read-only");
         return new GraphWriter(state, elements, spec, builds, tally);
     }
 
@@ -73,10 +75,14 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
 
     @Override
     public int getMaxDimensions(String field) {
-        return CollectionSpec.DIMENSION_MAX; // Lucene's own bound of 1,024 is a matter of taste
+        return CollectionSpec.DIMENSION_MAX; // Lucene's default limit of 1,024 is not a technical one.
     }
 
-    /** The flat part of a segment with a graph. @param progress see {@link MetricScorer} */
+    /**
+     * Returns the flat format for the vectors of a segment with a graph.
+     *
+     * @param progress the build progress callback of {@link MetricScorer}
+     */
     static FlatVectorsFormat flat(ElementType elements, Metric metric, IntConsumer progress) {
         return flat(elements, new MetricScorer(metric, progress));
     }

@@ -1,4 +1,4 @@
-/** HNSW graphs: which segments get one, how it is built in the background, and how it is written and read. */
+/** HNSW graphs: selecting the segments that get one, building it in the background, and writing and searching it. */
 @NullMarked
 package io.lynse.engine.index.hnsw;
 

@@ -4,21 +4,21 @@ import java.util.BitSet;
 import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.Nullable;
 
-/** Which rows of a segment may be returned: live ones, those that match a filter. Asked from several threads at once, a few times per scan. */
+/** Selects the rows of a segment that a search may return, such as live rows or filter matches. It is called concurrently, and only for a few rows per scan. */
 @FunctionalInterface
 public interface AcceptRows {
 
     AcceptRows ALL = row -> true;
 
-    /** @param row ordinal, from 0 */
+    /** @param row the zero-based row ordinal */
     boolean accepts(int row);
 
-    /** @param bits one per ordinal, as {@code KnnVectorValues.getAcceptOrds} gives; {@code null}: all rows, as in Lucene */
+    /** @param bits one bit per ordinal, as returned by {@code KnnVectorValues.getAcceptOrds}, or null to accept all rows */
     static AcceptRows of(@Nullable Bits bits) {
         return bits == null ? ALL : bits::get;
     }
 
-    /** @param bits not changed while it is in use */
+    /** @param bits the accepted rows, which must not change while in use */
     static AcceptRows of(BitSet bits) {
         return bits::get;
     }

@@ -3,7 +3,7 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.Metric;
 import java.util.Arrays;
 
-/** The best k of the rows offered, by exact badness, then by the tie order. A heap with the worst row on top. */
+/** Keeps the best k rows, ordered by exact distance key and then by tie order. It is a binary heap with the worst row at the root. */
 final class BestRows {
 
     private final int k;
@@ -19,7 +19,7 @@ final class BestRows {
         this.rows = new int[Math.min(k, 64)];
     }
 
-    /** The badness that a row must not exceed to matter. */
+    /** Returns the largest distance key that can still enter the result. */
     float limit() {
         return size < k ? Float.POSITIVE_INFINITY : badness[0];
     }
@@ -37,7 +37,7 @@ final class BestRows {
         }
     }
 
-    /** Empties the heap, best first. */
+    /** Empties the heap and returns the rows, best first. */
     SegmentHits drain(Metric metric) {
         int count = size;
         for (int end = count - 1; end > 0; end--) {
@@ -83,7 +83,7 @@ final class BestRows {
     }
 
     private boolean isWorse(float a, int rowA, float b, int rowB) {
-        if (a != b) return a > b; // -0.0 and 0.0 are one score
+        if (a != b) return a > b; // Treats -0.0 and 0.0 as equal.
         return ties.compare(rowA, rowB) > 0;
     }
 

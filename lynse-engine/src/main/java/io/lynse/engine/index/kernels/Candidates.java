@@ -2,10 +2,7 @@ package io.lynse.engine.index.kernels;
 
 import java.util.Arrays;
 
-/**
- * Rows that may still be among the best k, with their bounds, and the limit that they prove: the k-th lowest high bound. A row
- * whose low bound exceeds it is out. Rows are kept until there are many, so the list stays near the count that survives.
- */
+/** The rows that may still be among the best k, with lower and upper bounds on their distance keys. The k-th smallest upper bound is the pruning limit: a row whose lower bound exceeds it is excluded. Excluded rows are removed only when the arrays fill up, so the size stays close to the number of survivors. */
 final class Candidates {
 
     private static final int FIRST_CAPACITY = 256;
@@ -13,7 +10,7 @@ final class Candidates {
     private final int k;
     private final double floor;
 
-    /** The k lowest high bounds, the highest on top. */
+    /** A max-heap of the k smallest upper bounds. */
     private double[] highs;
 
     private int highCount;
@@ -24,8 +21,8 @@ final class Candidates {
     private int size;
 
     /**
-     * @param k     at least 1
-     * @param floor badness above which no row is wanted
+     * @param k the number of results, at least 1
+     * @param floor the largest acceptable distance key
      */
     Candidates(int k, double floor) {
         this.k = k;
@@ -33,7 +30,7 @@ final class Candidates {
         this.highs = new double[Math.min(k, FIRST_CAPACITY)];
     }
 
-    /** No row with a badness above it can be among the best k. */
+    /** Returns the distance key above which no row can be among the best k. */
     double limit() {
         return highCount < k ? floor : Math.min(floor, highs[0]);
     }
@@ -54,7 +51,7 @@ final class Candidates {
         return high[candidate];
     }
 
-    /** @return whether the limit may have become tighter */
+    /** Adds a row and returns whether the limit may have tightened. */
     boolean add(int row, double rowLow, double rowHigh) {
         if (size == rows.length) makeRoom();
         rows[size] = row;
@@ -73,7 +70,7 @@ final class Candidates {
         return true;
     }
 
-    /** Adds what another thread found in other rows. */
+    /** Adds the candidates that another thread found in different rows. */
     void addAll(Candidates other) {
         for (int i = 0; i < other.size; i++) add(other.rows[i], other.low[i], other.high[i]);
     }

@@ -3,12 +3,12 @@ package io.lynse.engine.index.kernels;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.VectorOperators;
 
-/** Badness is 1 - cosine. */
+/** Score bounds for cosine. The distance key is 1 minus the cosine similarity. */
 final class CosineBound extends ScoreBound {
 
     private final double queryNorm;
 
-    /** What the inner product must reach, for a row of length 1. */
+    /** The inner product that a row of norm 1 must reach. */
     private double needed = Double.NEGATIVE_INFINITY;
 
     CosineBound(Int8Copy copy, QueryCodes query, float[] vector) {
@@ -18,7 +18,7 @@ final class CosineBound extends ScoreBound {
 
     @Override
     void keep(double badness) {
-        // A finite bound: a row of length 0 must not become NaN, and no cosine is below -2.
+        // Keep the threshold finite, so that a zero-norm row does not produce NaN. No cosine is below -2.
         needed = Math.max(-2, 1 - badness) * queryNorm;
     }
 

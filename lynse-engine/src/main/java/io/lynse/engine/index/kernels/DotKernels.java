@@ -10,28 +10,22 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;
 
 /**
- * Integer dot products of one group of rows with one query or four: exact, no rounding at all.
+ * Computes exact integer dot products between one group of rows and one or four queries.
  *
- * <p>The Vector API has no multiply-add of bytes, so bytes become shorts, products stay shorts, and up to four of them are added
- * before they must be widened to ints: with codes of rows within 127 and of queries within 63, 4 * 127 * 63 = 32,004 still fits.
+ * <p>The Vector API has no multiply-add for bytes. Bytes are therefore widened to shorts, and up to four products are summed as shorts before they are widened to ints. Row codes are at most 127 and query codes at most 63 in magnitude, so the sum is at most 4 * 127 * 63 = 32,004, which fits.
  *
- * <p>Widening is done without unpacking. An int holds two shorts, high and low; the sums of the ints and of their high halves
- * (one shift) are kept, and since int = 65,536 high + low, where low must not be negative and for that is biased by 32,768, the sum of the
- * lows follows once at the end, exactly, however often the sums wrap around. That is why the even lanes hold one half of the
- * group and the odd lanes the other (see {@link Int8Copy}): both come out in row order.
+ * <p>The widening to ints needs no unpacking. Each int lane holds two shorts, {@code int = 65,536 * high + low}, where low is biased by 32,768 to make it non-negative. The loop accumulates the ints and, with one shift, their high halves. The sum of the low halves is derived once at the end, and is exact even if the sums wrap around. For this reason, even lanes hold the first half of the group and odd lanes hold the second (see {@link Int8Copy}), so that the results come out in row order.
  *
- * <p>Measured on 61,436 x 384 against other forms: floats by fma take 1.1-1.6 times as long, rows not laid across 1.1-1.5 times,
- * pairs instead of fours 1.2-1.5 times with AVX-512 and the same with AVX2, queries expanded to vectors up to 1.7 times.
+ * <p>These alternatives were slower on 61,436 x 384: float FMA (1.1-1.6 times), an untransposed layout (1.1-1.5 times), summing two products instead of four (1.2-1.5 times with AVX-512, equal with AVX2), and queries pre-expanded to vectors (up to 1.7 times).
  *
- * <p>Keep each loop's method small. C2 stops inlining at a count of nodes, and then every vector is boxed: fours for four queries
- * at once ran eight times slower than the pairs below, and these five times slower while they also unpacked their own sums.
+ * <p>Keep each loop method small. C2 stops inlining at a node limit, and every vector is then boxed. Summing four products for four queries was eight times slower than the pairs used below, and the pairs were five times slower when the same method also unpacked the sums.
  */
 final class DotKernels {
 
-    /** Queries of {@link #four}. */
+    /** The number of queries that {@link #four} processes. */
     static final int TILE = 4;
 
-    /** Largest code of a query. */
+    /** The largest magnitude of a query code. */
     static final int QUERY_MAX = 63;
 
     private static final ShortVector BIAS = IntVector.broadcast(Lanes.INTS, 1 << 15).reinterpretAsShorts();
@@ -39,9 +33,11 @@ final class DotKernels {
     private DotKernels() {}
 
     /**
-     * @param at    where the group begins
-     * @param query a code per component, padded with zeros like the rows
-     * @param dots  one per row of the group, from {@code into} on
+     * Computes the dot products of a group with one query.
+     *
+     * @param at the byte offset of the group
+     * @param query one code per component, zero-padded like the rows
+     * @param dots receives one result per row of the group, starting at {@code into}
      */
     static void one(MemorySegment memory, long at, short[] query, int[] dots, int into) {
         sumOne(memory, at, query, dots, into);
@@ -65,10 +61,10 @@ final class DotKernels {
     }
 
     /**
-     * Four queries at once: the codes are read and widened once.
+     * Computes the dot products of a group with four queries, reading and widening the row codes only once.
      *
-     * @param queries for each two components two codes of each query, see {@link #interleave}
-     * @param dots    the group's rows for the first query, then for the second ...
+     * @param queries the query codes in the layout of {@link #interleave}
+     * @param dots receives the results of all rows for the first query, then for the second, and so on
      */
     static void four(MemorySegment memory, long at, short[] queries, int[] dots, int into) {
         sumFour(memory, at, queries, dots, into);
@@ -114,7 +110,7 @@ final class DotKernels {
         high3.intoArray(dots, into + 3 * rows + half);
     }
 
-    /** The form that {@link #four} reads; a missing query is a zero one. */
+    /** Interleaves four queries for {@link #four}: for each pair of components, two codes of each query. Missing queries are all zeros. */
     static short[] interleave(short[][] queries, int from) {
         int components = queries[from].length;
         var interleaved = new short[components * TILE];
@@ -130,12 +126,12 @@ final class DotKernels {
         return (ShortVector) ByteVector.fromMemorySegment(Lanes.HALF_BYTES, memory, at, Lanes.ORDER).convertShape(B2S, Lanes.SHORTS, 0);
     }
 
-    /** Shorter to inline than {@code mul(short)}, which matters: see the class comment. */
+    /** Broadcasts a code. This inlines to fewer nodes than {@code mul(short)}, which matters for the reason in the class comment. */
     private static ShortVector all(short code) {
         return ShortVector.broadcast(Lanes.SHORTS, code);
     }
 
-    /** Makes the sums of low halves out of what a kernel has left for one query. */
+    /** Derives the sums of the low halves from the accumulators that a kernel stored for one query. */
     private static void split(int steps, int[] dots, int into) {
         IntVector sum = IntVector.fromArray(Lanes.INTS, dots, into);
         IntVector high = IntVector.fromArray(Lanes.INTS, dots, into + Lanes.GROUP_ROWS / 2);

@@ -4,10 +4,9 @@ import io.lynse.engine.index.Distances;
 import io.lynse.model.Metric;
 
 /**
- * Pieces of the score as {@link Distances} defines it, with the same additions in the same order: a row that these kernels find has
- * the very bits that a plain loop gives it, on any machine. Sums of doubles over finite floats cannot overflow; the float may.
+ * Building blocks for exact scores. They perform the same additions in the same order as {@link Distances}, so the results are bit-identical on every machine. Double sums of finite floats cannot overflow, but the final float can.
  *
- * <p>Within this package a score is a <em>badness</em>: lower is better for every metric, so inner products change their sign.
+ * <p>This package ranks rows by a <em>distance key</em>, for which lower is better under every metric. For inner product, it is the negated score.
  */
 final class ExactScore {
 

@@ -10,72 +10,64 @@ import java.util.stream.IntStream;
 import jdk.incubator.vector.VectorShape;
 
 /**
- * Exact nearest neighbours within one segment: the same rows and scores, bit for bit, as scoring every accepted row with
- * {@link Distances} and sorting by (score, tie order), whatever the data.
+ * Exact nearest-neighbor search in one segment. For any data, the results are bit-identical to scoring every accepted row with {@link Distances} and sorting by score and tie order.
  *
- * <p>A first pass reads one byte per component and bounds every row's score ({@link ScoreBound}); the rows that the bounds cannot
- * exclude are scored from the float vectors. On embeddings those are a few dozen; on data made to defeat the codes all rows may
- * be, and the answer is still right but takes about ten times as long. Several queries share the pass: it is bound by memory, so
- * that a batch is several times cheaper than its queries one by one.
+ * <p>The first pass reads the quantized vectors (one byte per component) and bounds the score of every row with {@link ScoreBound}. The second pass rescores, from the full vectors, the rows that the bounds cannot exclude. For embeddings, these are a few dozen rows. For adversarial data, they can be all rows, which is still correct but about ten times slower. The first pass is memory-bound and is shared by all queries of a batch, so a batch is several times cheaper than separate queries.
  *
- * <p>Immutable; any number of threads may search at once.
+ * <p>Immutable and thread-safe.
  */
 public final class FlatScanner {
 
-    /** Fewer rows are scored directly: no copy is made for them. */
+    /** Segments up to this size are scored directly and are not quantized. */
     private static final int DIRECT_ROWS_MAX = 512;
 
-    /** A first pass that must leave a quarter of the rows is no gain. */
+    /** The first pass does not pay off if k is at least a quarter of the rows. */
     private static final int DIRECT_SHARE = 4;
 
-    /** Code bytes times queries for which waking another thread pays: about 0.3 ms of work. */
+    /** The work (quantized bytes times queries) that justifies another thread: about 0.3 ms. */
     private static final long BYTES_PER_WORKER = 8 << 20;
 
-    /** Workers take the rows in pieces, so that one on a slow core does not hold up the others. */
+    /** Workers claim rows in chunks, so that a slow core does not delay the others. */
     private static final int PIECES_PER_WORKER = 8;
 
     private final Executor executor;
     private final int workersMax;
 
     /**
-     * @param executor   runs the workers beside the caller's thread, which always works too: a busy or refusing executor costs
-     *                   speed only
-     * @param workersMax threads per search, the caller's included; at least 1
+     * @param executor runs the additional workers. The calling thread always takes part, so a busy or rejecting executor only reduces speed.
+     * @param workersMax the maximum number of threads per search, including the caller, at least 1
      */
     public FlatScanner(Executor executor, int workersMax) {
-        if (workersMax < 1) throw new IllegalArgumentException("at least one worker: " + workersMax);
+        if (workersMax < 1) throw new IllegalArgumentException("workersMax must be at least 1: " + workersMax);
         this.executor = executor;
         this.workersMax = workersMax;
     }
 
-    /** A scanner that uses the caller's thread only. */
+    /** Returns a scanner that uses only the calling thread. */
     public static FlatScanner onOneThread() {
         return new FlatScanner(Runnable::run, 1);
     }
 
-    /**
-     * Whether this process can run the kernels: the Vector API is compiled here, and the machine has vectors.
-     * Nothing else here may be called if not.
-     */
+    /** Returns whether the kernels can run, which requires a JIT-compiled Vector API and SIMD support. If not, no other method of this class may be called. */
     public static boolean isAvailable() {
         return ScanKernels.isVectorApiCompiled() && VectorShape.preferredShape().vectorBitSize() >= 128;
     }
 
     /**
-     * The best rows for one query.
+     * Returns the best rows for one query.
      *
-     * @param query finite, as long as the segment's dimension
-     * @throws IllegalArgumentException if it is not as long
+     * @param query a vector with finite components
+     * @throws IllegalArgumentException if the query's dimension differs from the segment's
      */
     public SegmentHits search(SegmentVectors segment, float[] query, ScanOptions options) {
         return searchAll(segment, List.of(query), options).getFirst();
     }
 
-    /** The best rows for each of several queries, in their order, in one pass over the segment. */
+    /** Returns the best rows for each query, in query order, using one pass over the segment. */
     public List<SegmentHits> searchAll(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
         for (float[] query : queries) {
             if (query.length != segment.dimension()) {
-                throw new IllegalArgumentException("query of dimension " + query.length + ", segment of " + segment.dimension());
+                throw new IllegalArgumentException("query dimension " + query.length + " does not match segment dimension " + segment.dimension());
             }
         }
         if (queries.isEmpty()) return List.of();
@@ -84,7 +76,7 @@ public final class FlatScanner {
         return direct ? eachRow(segment, queries, options) : twoPasses(segment, queries.toArray(float[][]::new), options);
     }
 
-    /** Scores the given rows only, for a filter that leaves few; accept is not asked, the floor is. */
+    /** Scores only the given rows, for use with selective filters. Applies the score floor, but not the row predicate. */
     public SegmentHits searchRows(SegmentVectors segment, int[] rows, float[] query, ScanOptions options) {
         if (options.k() == 0) return SegmentHits.NONE;
         var rescorer = new Rescorer(segment, query, options);
@@ -142,7 +134,7 @@ public final class FlatScanner {
         return all;
     }
 
-    /** First the k that look best, since their true scores give the limit for the others. */
+    /** Rescores the candidates. The k most promising go first, because their exact scores tighten the limit for the rest. */
     private static SegmentHits rescore(SegmentVectors segment, float[] query, Candidates candidates, ScanOptions options) {
         var rescorer = new Rescorer(segment, query, options);
         double likely = candidates.limit();

@@ -1,6 +1,6 @@
 package io.lynse.engine.index.kernels;
 
-/** One thread's first pass: groups of rows against all queries, the survivors kept as {@link Candidates}. */
+/** The first pass of one thread. Scans groups of rows against all queries and keeps the surviving rows as {@link Candidates}. */
 final class GroupScan {
 
     private final Int8Copy copy;
@@ -12,8 +12,8 @@ final class GroupScan {
     private final int[] dots;
 
     /**
-     * @param codes one per query
-     * @param tiles of four queries each, see {@link #tiles}; the queries that they do not cover go one by one
+     * @param codes the quantized form of each query
+     * @param tiles the queries in tiles of four, from {@link #tiles}. Any remaining queries are scanned individually.
      */
     GroupScan(Int8Copy copy, ScanOptions options, QueryCodes[] codes, short[][] tiles, float[][] queries) {
         this.copy = copy;
@@ -32,7 +32,7 @@ final class GroupScan {
         dots = new int[DotKernels.TILE * Lanes.GROUP_ROWS];
     }
 
-    /** Three queries and more are worth a tile; one or two are not. */
+    /** Packs the queries into tiles of four. A remainder of three also gets a tile, but a remainder of one or two does not. */
     static short[][] tiles(QueryCodes[] queries) {
         var codes = new short[queries.length][];
         for (int i = 0; i < queries.length; i++) codes[i] = queries[i].codes();

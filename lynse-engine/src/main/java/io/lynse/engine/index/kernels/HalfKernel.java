@@ -7,11 +7,9 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * The kernel for float16 rows on the JDK's Vector API, which has no float16 itself: four rows are widened into a buffer that stays in the
- * first-level cache, and all queries pass over that. So a row is converted once, however many queries there are.
+ * The scan kernel for float16 rows. The Vector API has no float16 type, so four rows at a time are converted into a buffer that stays in the L1 cache. All queries then run over that buffer, so each row is converted only once.
  *
- * <p>Measured on 16,384 x 384 in one run, CPU time of one query: float32 rows 2.1 ms; this 0.83; the conversion by shifts inside the loop of
- * the products 0.97; by vectors into memory outside the heap, to be scanned there, 1.35; by scalar code 4.6.
+ * <p>On 16,384 x 384, one query takes 0.83 ms of CPU time. In the same run, float32 rows took 2.1 ms, conversion by shifts inside the product loop 0.97 ms, vectorized conversion into off-heap memory 1.35 ms, and scalar conversion 4.6 ms.
  */
 final class HalfKernel implements ScanKernel {
 
@@ -45,7 +43,7 @@ final class HalfKernel implements ScanKernel {
         }
     }
 
-    /** Brings up to four rows into the tile; behind fewer there is what was there before. @return how many */
+    /** Converts up to four rows into the tile and returns their number. Unused rows of the tile keep their old contents. */
     private int widen(MemorySegment rows, long from, int r, int count, float[][] queries) {
         if (queries.length == 0) return 0;
         int dimension = queries[0].length;

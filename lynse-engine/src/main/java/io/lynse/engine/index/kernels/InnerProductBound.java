@@ -3,10 +3,10 @@ package io.lynse.engine.index.kernels;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.VectorOperators;
 
-/** Badness is the negative inner product. */
+/** Score bounds for inner product. The distance key is the negated inner product. */
 final class InnerProductBound extends ScoreBound {
 
-    /** What the part of the inner product that depends on the row must reach. */
+    /** The value that the row-dependent part of the inner product must reach. */
     private double needed = Double.NEGATIVE_INFINITY;
 
     InnerProductBound(Int8Copy copy, QueryCodes query) {

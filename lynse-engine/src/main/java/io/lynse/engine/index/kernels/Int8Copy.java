@@ -8,25 +8,21 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /**
- * One byte per component of a segment's vectors, and for each row the true size of what that loses.
+ * The vectors of a segment, quantized to one byte per component, with the quantization error of each row.
  *
- * <p>A row x is kept as its difference from the segment's mean: {@code x - mean = scale * codes + loss}, with codes from -127 to
- * 127. Taking the mean off costs nothing in a scan and keeps data that lies far from zero from losing all its digits. The mean is
- * a sample's, since any would be right.
+ * <p>A row x is stored relative to the segment's mean: {@code x - mean = scale * codes + loss}, with codes from -127 to 127. Subtracting the mean costs nothing during a scan, and it preserves precision for data that is far from the origin. The mean is estimated from a sample, because any offset gives correct results.
  *
- * <p>Rows form groups of as many as one vector of shorts has lanes ({@link Lanes#GROUP_ROWS}, G), and lie across: component after
- * component, each with a byte for every row of the group. So a kernel never adds across lanes and needs no padding of dimensions to
- * the vector's length, and one group is one stream of memory. Bytes of a group, dimension padded with zero codes to a multiple of 4:
+ * <p>Rows are stored in groups of G rows, where G is the number of lanes in a vector of shorts ({@link Lanes#GROUP_ROWS}). Each group is transposed: it stores one component of all its rows, then the next component. A kernel therefore never adds across lanes, the dimension need not be padded to the vector length, and a group is read sequentially. With the dimension zero-padded to a multiple of 4, a group has this layout:
  *
  * <pre>
- * 0           codes     dimension x G bytes; row r at lane 2r if r is below G/2, else 2r-G+1, see DotKernels
+ * 0           codes     dimension x G bytes; row r is in lane 2r if r is below G/2, else 2r-G+1 (see DotKernels)
  * + dim * G   scale     G floats
- *             error     G floats   E: length of the loss, see ScoreBound; rounded up
- *             length    G floats   length of scale * codes; rounded up
- *             squares   G ints     sum of the squares of the codes
- *             norm      G doubles  length of x itself
+ *             error     G floats   E in ScoreBound: norm of the loss, rounded up
+ *             length    G floats   norm of scale * codes, rounded up
+ *             squares   G ints     sum of the squared codes
+ *             norm      G doubles  norm of x
  * </pre>
- * The file of it is memory: it is made again at each start, so its layout may depend on the machine.
+ * The data exists only in memory and is rebuilt after each restart, so the layout may depend on the CPU.
  */
 final class Int8Copy implements AutoCloseable {
 
@@ -65,9 +61,10 @@ final class Int8Copy implements AutoCloseable {
     }
 
     /**
-     * Reads every row once; warm it takes about 0.4 us per row of 384 components.
-     * @param stop asked now and then
-     * @throws CancellationException when told to stop
+     * Quantizes a segment. Reads each row once, at about 0.4 us per row of 384 components after warm-up.
+     *
+     * @param stop polled periodically for cancellation
+     * @throws CancellationException if {@code stop} returns true
      */
     static Int8Copy of(SegmentVectors vectors, BooleanSupplier stop) {
         var arena = Arena.ofShared();
@@ -81,15 +78,12 @@ final class Int8Copy implements AutoCloseable {
         }
     }
 
-    /** Codes of a component are read four components at a time. */
+    /** Pads the dimension to a multiple of four, because the kernels read four components at a time. */
     static int paddedDimension(int dimension) {
         return (dimension + 3) & ~3;
     }
 
-    /**
-     * Bounds what the additions of one double sum, and the few operations around it, may lose, relative to the vectors' lengths
-     * ({@code 3 n 2^-53} for the three sums of a cosine), with room to spare for single operations elsewhere.
-     */
+    /** Returns a bound on the rounding error of a double-precision sum and the operations around it, relative to the vector norms. The three sums of a cosine need {@code 3 n 2^-53}, and the rest is a margin for other operations. */
     static double slack(int dimension) {
         return (4.0 * dimension + 64) * 0x1p-52;
     }
@@ -114,12 +108,12 @@ final class Int8Copy implements AutoCloseable {
         return (int) groups(rows);
     }
 
-    /** Where a group begins. */
+    /** Returns the byte offset of a group. */
     long group(int group) {
         return group * groupBytes(dimension);
     }
 
-    /** Where the statistics of a group begin. */
+    /** Returns the byte offset of a group's per-row statistics. */
     long statistics(int group) {
         return group(group) + (long) paddedDimension(dimension) * Lanes.GROUP_ROWS;
     }
@@ -155,10 +149,10 @@ final class Int8Copy implements AutoCloseable {
         var quantizer = new RowQuantizer(mean);
         var codes = new byte[paddedDimension(dimension) * Lanes.GROUP_ROWS];
         for (int group = 0; group < groups(); group++) {
-            if (group % GROUPS_BETWEEN_STOPS == 0 && stop.getAsBoolean()) throw new CancellationException("the copy is not wanted any more");
+            if (group % GROUPS_BETWEEN_STOPS == 0 && stop.getAsBoolean()) throw new CancellationException("quantization was cancelled");
             int first = group * Lanes.GROUP_ROWS;
             int count = Math.min(Lanes.GROUP_ROWS, rows - first);
-            // The memory is zeroed, and so stay the rows that fill up the last group.
+            // The rows that pad the last group must stay zero.
             if (count < Lanes.GROUP_ROWS) Arrays.fill(codes, (byte) 0);
             for (int i = 0; i < count; i++) {
                 vectors.copyRow(first + i, quantizer.row());

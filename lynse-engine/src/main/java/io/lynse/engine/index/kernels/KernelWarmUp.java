@@ -10,22 +10,18 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/**
- * Has every kernel compiled before the first client asks: until then vector code runs boxed, 20 to 100 times slower. Runs all
- * shapes of a scan on made-up rows, over and over, until the rounds have stopped getting faster or the time is up. Called once, at start,
- * on any thread; the compiler works beside it.
- */
+/** Gets all kernels JIT-compiled before the first search. Until then, Vector API code is boxed and runs 20 to 100 times slower. The warm-up repeats every kind of scan on random rows until the rounds stop getting faster or the time budget is spent. It runs once at startup, on any thread, while the compiler works in the background. */
 public final class KernelWarmUp {
 
-    /** The fewest that are not scored directly, with a last group that is not full. */
+    /** Just above the limit for direct scoring, with a partial last group. */
     private static final int ROWS = 550;
 
-    /** The short one is what slow code can afford. A long one comes later: it makes C2 drop what it took for granted and compile again. */
+    /** The short dimension keeps the uncompiled rounds cheap. The long one is added later, and makes C2 discard its assumptions and recompile. */
     private static final int SHORT = 64;
 
     private static final int LONG = 388;
 
-    /** Rounds that are compared with as many before them; one must hold a run of C2 in the background. */
+    /** The number of rounds that are compared with the preceding ones. A window must be long enough to contain a C2 compilation. */
     private static final int WINDOW = 40;
 
     private static final double STILL_FALLING = 0.8;
@@ -33,18 +29,18 @@ public final class KernelWarmUp {
     private KernelWarmUp() {}
 
     /**
-     * What a warm-up came to.
+     * The result of a warm-up.
      *
-     * @param rounds  at least 1
-     * @param settled whether the rounds had stopped getting faster, so that the kernels are compiled
+     * @param rounds the number of rounds, at least 1
+     * @param settled whether the rounds stopped getting faster, which indicates that the kernels are compiled
      */
     public record Outcome(int rounds, Duration spent, boolean settled) {}
 
     /**
-     * Warms up.
+     * Runs the warm-up.
      *
-     * @param budget time after which no further round begins; the rounds settle after 2 to 3 CPU seconds of compiling, on a busy machine several times as late
-     * @param stop   asked before every further round
+     * @param budget the time after which no new round starts. Compilation needs 2 to 3 CPU seconds, and can take several times longer on a busy machine.
+     * @param stop polled after each round for cancellation
      */
     public static Outcome run(Duration budget, BooleanSupplier stop) {
         long began = System.nanoTime();
@@ -83,7 +79,7 @@ public final class KernelWarmUp {
             for (int i = 0; i < ROWS; i++) {
                 MemorySegment.copy(vector(random), 0, memory, Int8Copy.FLOAT, (long) i * dimension * Float.BYTES, dimension);
             }
-            // A tile of four, and one that goes alone.
+            // One tile of four queries, and one single query.
             queries = Stream.generate(() -> vector(random)).limit(DotKernels.TILE + 1).toList();
         }
 

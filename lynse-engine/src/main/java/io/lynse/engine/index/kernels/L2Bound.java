@@ -3,15 +3,15 @@ package io.lynse.engine.index.kernels;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.VectorOperators;
 
-/** Badness is the squared distance. */
+/** Score bounds for L2. The distance key is the squared distance. */
 final class L2Bound extends ScoreBound {
 
-    /** Of s^2 |c|^2 + t^2 |d|^2, which bounds all terms: more than their rounding can lose when they cancel. */
+    /** An upper bound for the rounding error from cancellation, relative to s^2 |c|^2 + t^2 |d|^2, which bounds all terms. */
     private static final double CANCEL = 0x1p-48;
 
     private final double slack;
 
-    /** The largest distance still wanted, plus the query's error; NaN when no distance is. */
+    /** The largest acceptable distance plus the query's quantization error, or NaN if no distance is acceptable. */
     private double reach = Double.POSITIVE_INFINITY;
 
     L2Bound(Int8Copy copy, QueryCodes query) {

@@ -5,7 +5,7 @@ import io.lynse.model.ElementType;
 import java.lang.foreign.MemorySegment;
 import org.apache.lucene.util.VectorUtil;
 
-/** The fallback: Lucene's stock code for two vectors, which uses the Vector API where the JVM has its module and plain loops where not. */
+/** The fallback kernel. It calls Lucene's pairwise functions, which use the Vector API if its module is available and scalar loops otherwise. */
 final class PlainKernel implements ScanKernel {
 
     private final ElementType elements;

@@ -3,15 +3,14 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.Metric;
 
 /**
- * A query as the first pass sees it, against the copy of one segment: {@code v = scale * codes + loss}, with codes from -63 to 63.
- * For L2 v is the query minus the segment's mean, else the query itself.
+ * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}, with codes from -63 to 63. For L2, v is the query minus the segment's mean. Otherwise, v is the query itself.
  *
- * @param codes   padded like those of the rows
- * @param scale   of the codes
- * @param squares squared length of {@code scale * codes}
- * @param error   F: length of the loss, see {@link ScoreBound}; rounded up, above 0
- * @param length  length of v; rounded up, above 0
- * @param shift   inner product of the mean with the query
+ * @param codes the codes, padded like those of the rows
+ * @param scale the value of one code step
+ * @param squares the squared norm of {@code scale * codes}
+ * @param error F in {@link ScoreBound}: the norm of the loss, rounded up and positive
+ * @param length the norm of v, rounded up and positive
+ * @param shift the inner product of the mean and the query
  */
 record QueryCodes(short[] codes, double scale, double squares, double error, double length, double shift) {
 
@@ -40,7 +39,7 @@ record QueryCodes(short[] codes, double scale, double squares, double error, dou
         }
         double slack = Int8Copy.slack(dimension);
         double norms = Math.sqrt(ExactScore.dot(query, query)) + Math.sqrt(ExactScore.dot(mean, mean));
-        // Never 0: what it is multiplied with may be infinite, and the product must not become NaN.
+        // Keep these positive. They may be multiplied by infinity, and 0 times infinity is NaN.
         double error = Math.sqrt(lossSquares) * (1 + slack) + slack * norms + Double.MIN_NORMAL;
         double length = Math.sqrt(lengthSquares) * (1 + slack) + Double.MIN_NORMAL;
         return new QueryCodes(codes, scale, scale * scale * codeSquares, error, length, ExactScore.dot(mean, query));

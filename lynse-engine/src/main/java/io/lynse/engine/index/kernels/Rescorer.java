@@ -3,11 +3,7 @@ package io.lynse.engine.index.kernels;
 import io.lynse.engine.index.Distances;
 import io.lynse.model.Metric;
 
-/**
- * Exact scores of chosen rows against one query. Four rows at a time: the additions of one row are a chain that cannot be
- * reordered (see {@link ExactScore}), several chains keep the adders busy. Rows are first copied to the heap, so that the loops see
- * one kind of memory, mapped or not, and are compiled once.
- */
+/** Computes exact scores of selected rows for one query. The additions for one row form a dependency chain that must not be reordered (see {@link ExactScore}), so four rows are scored at a time to keep the CPU's adders busy. Rows are first copied to the heap, so that the loops see only one kind of memory and are compiled once. */
 final class Rescorer {
 
     private static final int BLOCK = 4;
@@ -35,7 +31,7 @@ final class Rescorer {
         this.block = new float[BLOCK][vectors.dimension()];
     }
 
-    /** The row's score is counted at the latest by {@link #flush}. */
+    /** Queues a row. It is scored no later than the next {@link #flush}. */
     void add(int row) {
         vectors.copyRow(row, block[count]);
         pending[count++] = row;
@@ -64,7 +60,7 @@ final class Rescorer {
         count = 0;
     }
 
-    /** No row with a greater badness can change the answer, now that the rows added so far are counted. */
+    /** Returns the distance key above which no further row can change the result. */
     double limit() {
         return Math.min(floor, best.limit());
     }
@@ -84,7 +80,7 @@ final class Rescorer {
         pairOfDots(c, c, d, d, sums, 2);
     }
 
-    /** Even and odd components apart, as {@link ExactScore#dot} adds them: four chains for two rows. */
+    /** Sums even and odd components separately, like {@link ExactScore#dot}. Two rows give four independent chains. */
     private static void pairOfDots(float[] a, float[] x, float[] b, float[] y, double[] sums, int into) {
         double evenX = 0;
         double oddX = 0;

@@ -6,13 +6,10 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 
-/**
- * Turns one row at a time into codes. The codes come from plain float arithmetic and may be off by one or even badly chosen: what
- * they lose is measured against the row in double precision, so nothing else has to be exact.
- */
+/** Quantizes one row at a time. The codes are computed in float arithmetic and may be imprecise. That is safe, because the actual error is measured against the row in double precision. */
 final class RowQuantizer {
 
-    /** Adding and subtracting it rounds a float below 2^22 to the nearest integer. */
+    /** Adding and then subtracting this constant rounds a float below 2^22 to the nearest integer. */
     private static final float ROUND = 0x1.8p23f;
 
     private final int dimension;
@@ -42,7 +39,7 @@ final class RowQuantizer {
         codes = new int[padded];
     }
 
-    /** Where the caller puts the row; longer than it, with zeros at the end. */
+    /** Returns the input buffer for the row. It is zero-padded beyond the dimension. */
     float[] row() {
         return row;
     }
@@ -50,7 +47,7 @@ final class RowQuantizer {
     void quantize() {
         float widest = Math.min(widest(), Float.MAX_VALUE);
         float step = widest / Int8Copy.CODE_MAX;
-        // Below the normal floats a step has too few digits to be worth its trouble: the row is then all loss.
+        // A subnormal step is too imprecise, so the whole row then counts as quantization error.
         boolean usable = step >= Float.MIN_NORMAL;
         scale = usable ? step : 0;
         squares = encode(usable ? Int8Copy.CODE_MAX / widest : 0);
@@ -102,7 +99,7 @@ final class RowQuantizer {
         return sum.reduceLanes(VectorOperators.ADD);
     }
 
-    /** May be infinite where both are huge, of either sign; never NaN. */
+    /** Subtracts the mean. The result can be infinite if both values are huge, but is never NaN. */
     private FloatVector centred(int at) {
         return FloatVector.fromArray(Lanes.FLOATS, row, at).sub(FloatVector.fromArray(Lanes.FLOATS, mean, at));
     }

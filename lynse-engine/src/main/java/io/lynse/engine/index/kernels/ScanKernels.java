@@ -2,16 +2,16 @@ package io.lynse.engine.index.kernels;
 
 import io.lynse.model.ElementType;
 
-/** Which kernels a process scans with. Safe for several threads; the kernels that it gives are not. */
+/** The available kernel implementations. The constants are thread-safe, but the kernels that they create are not. */
 public enum ScanKernels {
-    /** On the JDK's Vector API. */
+    /** Uses the JDK's Vector API. */
     SIMD {
         @Override
         public ScanKernel over(ElementType rows) {
             return rows == ElementType.FLOAT16 ? new HalfKernel() : new SimdKernel();
         }
     },
-    /** Lucene's own code, one row and query at a time. */
+    /** Uses Lucene's functions, one row and query at a time. */
     STOCK {
         @Override
         public ScanKernel over(ElementType rows) {
@@ -19,20 +19,21 @@ public enum ScanKernels {
         }
     };
 
-    /** The fastest that this JVM can run. */
+    /** Returns the fastest implementation that this JVM supports. */
     public static ScanKernels best() {
         return isVectorApiCompiled() ? SIMD : STOCK;
     }
 
-    /**
-     * The Vector API needs its module, and the second compiler: without that one every vector is an object. A scan of 5,000 rows of 384 took 101 ms
-     * then, and 2 to 4 with Lucene's code.
-     */
+    /** Returns whether the Vector API module and the C2 compiler are both available. Without C2, every vector is boxed: a scan of 5,000 x 384 took 101 ms, compared with 2 to 4 ms for Lucene's functions. */
     static boolean isVectorApiCompiled() {
         boolean secondCompiler = !System.getProperty("java.vm.info", "").contains("emulated-client");
         return secondCompiler && ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
     }
 
-    /** A kernel for one thread. @param rows how the rows are stored that it is to read */
+    /**
+     * Creates a kernel for use by one thread.
+     *
+     * @param rows the element type of the rows to scan
+     */
     public abstract ScanKernel over(ElementType rows);
 }

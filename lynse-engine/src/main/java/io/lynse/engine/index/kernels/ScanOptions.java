@@ -3,11 +3,11 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.Metric;
 
 /**
- * What one scan should return.
+ * The parameters of one scan.
  *
  * @param metric inner product, squared L2 distance or cosine distance
- * @param k      most rows to return, at least 0; {@code Integer.MAX_VALUE} with a floor is a range search without a bound
- * @param ties   decides between equal scores, at the k-th place too
+ * @param k the maximum number of rows, at least 0. {@code Integer.MAX_VALUE} with a floor gives an unlimited range search.
+ * @param ties orders rows with equal scores, including at the k-th position
  */
 public record ScanOptions(Metric metric, int k, AcceptRows accept, ScoreFloor floor, TieOrder ties) {
 
@@ -20,7 +20,7 @@ public record ScanOptions(Metric metric, int k, AcceptRows accept, ScoreFloor fl
         this(metric, k, AcceptRows.ALL, ScoreFloor.NONE, TieOrder.ORDINALS);
     }
 
-    /** Whether these kernels know the metric. */
+    /** Returns whether the kernels support the metric. */
     public static boolean supports(Metric metric) {
         return metric == Metric.IP || metric == Metric.L2 || metric == Metric.COSINE;
     }

@@ -8,37 +8,26 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 
 /**
- * What the integer dot product of a row's and the query's codes proves about the row's badness: it lies between {@link #low} and
- * {@link #high}. One object per query and thread.
+ * Derives bounds on a row's distance key from the integer dot product of the row's and the query's codes. The key lies between {@link #low} and {@link #high}. Each query and thread needs its own instance.
  *
- * <p><b>Proof.</b> A row is x, the mean m, y = x - m = s c + a with |a| = e; the query side is v = t d + b with |b| = f, where v = q
- * for inner product and cosine, v = q - m for L2. The kernel gives D = &lt;c, d&gt; without error. All norms are Euclidean.
+ * <p><b>Proof.</b> Let x be a row, m the mean, and y = x - m = s c + a with |a| = e. On the query side, v = t d + b with |b| = f, where v = q for inner product and cosine, and v = q - m for L2. The kernel computes D = &lt;c, d&gt; exactly. All norms are Euclidean.
  * <ul>
- * <li><b>Inner product.</b> &lt;x,q&gt; = &lt;m,q&gt; + &lt;y,q&gt; and &lt;y,q&gt; - s t D = &lt;a,q&gt; + &lt;s c,b&gt;, hence by
- *     Cauchy-Schwarz |&lt;x,q&gt; - (&lt;m,q&gt; + s t D)| &lt;= e |q| + |s c| f.
- * <li><b>Cosine</b>: the same, divided by |x| |q|. Where that is 0 the distance is 1 by definition.
- * <li><b>L2.</b> |x - q| = |y - v| and (y - v) - (s c - t d) = a - b, so by the triangle inequality |x - q| differs from
- *     |s c - t d| by at most e + f, and |s c - t d|^2 = s^2 |c|^2 - 2 s t D + t^2 |d|^2. It is tight where a bound through the
- *     inner product would not be: near the query, however long the vectors are.
+ * <li><b>Inner product.</b> &lt;x,q&gt; = &lt;m,q&gt; + &lt;y,q&gt; and &lt;y,q&gt; - s t D = &lt;a,q&gt; + &lt;s c,b&gt;. By Cauchy-Schwarz, |&lt;x,q&gt; - (&lt;m,q&gt; + s t D)| &lt;= e |q| + |s c| f.
+ * <li><b>Cosine.</b> Divide the same bound by |x| |q|. If that product is 0, the distance is 1 by definition.
+ * <li><b>L2.</b> |x - q| = |y - v| and (y - v) - (s c - t d) = a - b. By the triangle inequality, |x - q| differs from |s c - t d| by at most e + f, and |s c - t d|^2 = s^2 |c|^2 - 2 s t D + t^2 |d|^2. Unlike a bound derived from the inner product, this one is tight near the query for vectors of any length.
  * </ul>
- * <b>Rounding.</b> The exact score is itself a double sum; it may be off by n 2^-53 |x| |q| (L2: by that part of itself), and so may
- * &lt;m,q&gt;, the norms, and e and f as measured. Instead of e and f the copy and the query keep E and F, which are larger by at least
- * slack = (4n + 64) 2^-52 of themselves and of |x| + |m| + |s c| (or |q| + |m|): that is twice what those sums and every single operation
- * below can lose together. Two places have their own margin: the L2 form, whose terms may cancel (L2Bound.CANCEL), and its squares.
- * E and F are rounded up, nothing here can overflow a double, and an E that overflowed its float is infinite, which keeps the row.
+ * <b>Rounding.</b> The exact score is itself a double sum, with an error of up to n 2^-53 |x| |q| (for L2, n 2^-53 times the score). The same applies to &lt;m,q&gt;, the norms, and the measured e and f. The rows and the query therefore store E and F instead of e and f. With slack = (4n + 64) 2^-52, E exceeds e by at least slack (e + |x| + |m| + |s c|), and F exceeds f by at least slack (f + |q| + |m|). That is twice the total error of those sums and of all other operations here. The L2 formula, whose terms can cancel, and its final squares have additional margins (see L2Bound). E and F are rounded up, and no double can overflow. If E overflows its float, it becomes infinite and the row is kept.
  *
- * <p><b>Limits.</b> Scores are compared as floats, and equal floats are decided by the tie order. So a row is out only if its low
- * badness exceeds the float above the limit's float: then its own float exceeds the limit's.
+ * <p><b>Ties.</b> Scores are compared as floats, and equal floats are ordered by the tie order. A row is therefore excluded only if its lower bound exceeds the next float above the limit. Its own float score is then strictly worse than the limit.
  *
- * <p>Cost: Cauchy-Schwarz overestimates a typical error some twenty times, and it does not matter: on sentence embeddings of 384
- * components 30 of 61,436 rows are left to be scored for the best 10.
+ * <p><b>Cost.</b> Cauchy-Schwarz overestimates a typical error about 20 times, which is acceptable: for the top 10 of 61,436 sentence embeddings with 384 components, 30 rows remain to be rescored.
  */
 abstract sealed class ScoreBound permits InnerProductBound, CosineBound, L2Bound {
 
     final MemorySegment memory;
     final QueryCodes query;
 
-    /** Of the row last given to {@link #bound}. */
+    /** The bounds of the row most recently passed to {@link #bound}. */
     double low;
 
     double high;
@@ -57,22 +46,24 @@ abstract sealed class ScoreBound permits InnerProductBound, CosineBound, L2Bound
         };
     }
 
-    /** From here on only rows that may have this badness or a lower one are reachable. */
+    /** Sets the pruning limit. Rows that cannot have this distance key or a lower one are excluded from now on. */
     final void limit(double badness) {
         keep(Math.nextUp((float) badness));
     }
 
-    /** @param badness compared with low bounds as it is */
+    /** @param badness the limit, already rounded up, which is compared directly with lower bounds */
     abstract void keep(double badness);
 
     /**
-     * @param dots       of a group, from {@code from} on
-     * @param statistics where those of the group begin
-     * @return bit r: row r of the group may be within the limit
+     * Tests all rows of a group against the limit.
+     *
+     * @param dots the group's dot products, starting at {@code from}
+     * @param statistics the byte offset of the group's statistics
+     * @return a mask in which bit r is set if row r may be within the limit
      */
     abstract long reachable(int[] dots, int from, long statistics);
 
-    /** Sets {@link #low} and {@link #high} of one row. */
+    /** Computes {@link #low} and {@link #high} for one row. */
     abstract void bound(int dot, long statistics, int row);
 
     static DoubleVector ints(int[] values, int at) {

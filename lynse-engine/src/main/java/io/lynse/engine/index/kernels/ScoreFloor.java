@@ -3,16 +3,15 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.Metric;
 
 /**
- * The worst score that is still wanted, itself included, in the metric's own sense. It is what a range search asks for, and what
- * the segments searched before already prove about the best k of all: rows below it cost almost nothing.
+ * The worst acceptable score, inclusive, in the metric's own direction. It comes from a range search, or from the best k rows of the segments searched so far. Rows beyond it are pruned at almost no cost.
  *
- * @param score NaN: any score will do
+ * @param score the worst acceptable score, or NaN to accept any score
  */
 public record ScoreFloor(double score) {
 
     public static final ScoreFloor NONE = new ScoreFloor(Double.NaN);
 
-    /** No row of a greater badness is wanted, see {@link ExactScore}. */
+    /** Returns the largest acceptable distance key. See {@link ExactScore}. */
     double badness(Metric metric) {
         if (Double.isNaN(score)) return Double.POSITIVE_INFINITY;
         return metric.higherIsBetter() ? -score : score;

@@ -1,10 +1,10 @@
 package io.lynse.engine.index.kernels;
 
 /**
- * The answer of one segment, best first.
+ * The results from one segment, best first.
  *
- * @param rows   ordinals of the rows
- * @param scores in the metric's own sense, one per row
+ * @param rows the row ordinals
+ * @param scores the score of each row, in the metric's own direction
  */
 public record SegmentHits(int[] rows, float[] scores) {
 

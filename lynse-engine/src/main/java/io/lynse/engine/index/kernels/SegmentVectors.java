@@ -12,13 +12,10 @@ import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.store.MemorySegmentAccessInput;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The vectors of one immutable segment, and the one-byte copy that its scans read. The copy is made by whoever needs it
- * first, or by {@link #prepare} before; {@link #close} frees it. Any thread may search; the owner closes after the last search.
- */
+/** The vectors of one immutable segment, with the quantized vectors that scans read. Quantization happens on first use or in {@link #prepare}, and {@link #close} frees the result. Searches are thread-safe. The owner must close this object only after the last search has finished. */
 public final class SegmentVectors implements AutoCloseable {
 
-    /** Sums of products of two codes stay within an int up to here (2^31 / (127 * 63)). */
+    /** Up to this dimension, a dot product of codes fits in an int (2^31 / (127 * 63)). */
     private static final int DIMENSION_MAX = 1 << 17;
 
     private final MemorySegment memory;
@@ -30,17 +27,16 @@ public final class SegmentVectors implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param memory    {@code rows} x {@code dimension} finite numbers, row after row, little-endian, at any alignment; readable as
-     *                  long as this lives
-     * @param elements  how they are stored
-     * @param dimension 1 to 131,072
+     * @param memory {@code rows} x {@code dimension} finite values in row order, little-endian, at any alignment. It must stay readable for the life of this object.
+     * @param elements the storage type of the values
+     * @param dimension from 1 to 131,072
      */
     public SegmentVectors(MemorySegment memory, ElementType elements, int rows, int dimension) {
-        if (rows < 0) throw new IllegalArgumentException("negative count of rows: " + rows);
+        if (rows < 0) throw new IllegalArgumentException("row count must not be negative: " + rows);
         if (dimension < 1 || dimension > DIMENSION_MAX) throw new IllegalArgumentException("dimension out of range: " + dimension);
         long expected = (long) rows * dimension * elements.bytes();
         if (memory.byteSize() < expected) {
-            throw new IllegalArgumentException(rows + " x " + dimension + " numbers do not fit " + memory.byteSize() + " bytes");
+            throw new IllegalArgumentException(rows + " x " + dimension + " values do not fit in " + memory.byteSize() + " bytes");
         }
         this.memory = memory;
         this.elements = elements;
@@ -49,9 +45,9 @@ public final class SegmentVectors implements AutoCloseable {
     }
 
     /**
-     * The float32 vectors of a Lucene segment where they are mapped; ordinals are Lucene's own. Valid as long as the segment's reader.
+     * Wraps the memory-mapped float32 vectors of a Lucene segment, using Lucene's ordinals. The result is valid while the segment's reader is open.
      *
-     * @return empty if they are not in one piece of mapped memory (another directory, a chunk boundary): use stock search then
+     * @return empty if the vectors are not mapped contiguously, for example with another directory type or across a chunk boundary. The caller should then use Lucene's search.
      */
     public static Optional<SegmentVectors> of(FloatVectorValues values) throws IOException {
         if (!(values instanceof HasIndexSlice mapped) || !(mapped.getSlice() instanceof MemorySegmentAccessInput input)) {
@@ -71,15 +67,16 @@ public final class SegmentVectors implements AutoCloseable {
         return dimension;
     }
 
-    /** Off-heap bytes that the copy takes once it is made: a good quarter of the vectors' own in float32. */
+    /** Returns the off-heap size of the quantized vectors, which is slightly more than a quarter of the float32 size. */
     public long copyBytes() {
         return Int8Copy.bytes(rows, dimension);
     }
 
     /**
-     * Makes the copy, so that no search has to.
-     * @param stop asked now and then
-     * @throws CancellationException when told to stop; then there is no copy
+     * Quantizes the vectors now, so that no search has to wait for it.
+     *
+     * @param stop polled periodically for cancellation
+     * @throws CancellationException if {@code stop} returns true. The vectors then remain unquantized.
      */
     public void prepare(BooleanSupplier stop) {
         copy(stop);
@@ -102,7 +99,7 @@ public final class SegmentVectors implements AutoCloseable {
         return made != null ? made : makeCopy(stop);
     }
 
-    /** @param target at least as long as a row */
+    /** @param target an array with at least one element per dimension */
     void copyRow(int row, float[] target) {
         StoredElements.read(elements, memory, (long) row * dimension * elements.bytes(), target, dimension);
     }

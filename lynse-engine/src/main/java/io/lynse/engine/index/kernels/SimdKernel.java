@@ -7,11 +7,7 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/**
- * The kernel for float32 rows on the JDK's Vector API: tiles of four rows by two queries, one accumulator per pair. Eight accumulators hide the
- * latency of the multiply-add and, with the operands, still fit into sixteen registers. The methods are small on purpose: the
- * compiler must inline each into one loop, or the vectors end up as objects and the scan is 20 to 100 times slower.
- */
+/** The Vector API kernel for float32 rows. It processes tiles of four rows by two queries, with one accumulator per pair. Eight accumulators hide the multiply-add latency and, with the operands, still fit in sixteen registers. Keep the methods small: unless the compiler inlines each into one loop, the vectors are boxed and the scan is 20 to 100 times slower. */
 final class SimdKernel implements ScanKernel {
 
     private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;

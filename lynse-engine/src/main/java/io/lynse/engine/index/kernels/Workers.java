@@ -7,18 +7,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Runs one piece of work on several threads, the caller's among them. The work shares itself out; whoever comes late finds nothing
- * to do. So the caller waits only for those that have begun, and a full executor can never make it wait for its own turn.
- */
+/** Runs a task on several threads, including the caller's. The task must distribute its own work, so that a thread that starts late finds nothing to do. The caller waits only for threads that have started, so a saturated executor can never block it. */
 final class Workers {
 
     private Workers() {}
 
     /**
-     * Returns when the work has ended on every thread that began it.
+     * Runs the task and returns when it has finished on every thread that started it.
      *
-     * @param workers most threads, the caller's included
+     * @param workers the maximum number of threads, including the caller
      */
     static void run(Executor executor, int workers, Runnable work) {
         List<Turn> turns = new ArrayList<>();
@@ -29,7 +26,7 @@ final class Workers {
                 turns.add(turn);
             }
         } catch (RejectedExecutionException full) {
-            // The caller's own thread does what is left.
+            // The calling thread does the remaining work.
         }
         try {
             work.run();

@@ -1,7 +1,4 @@
-/**
- * The scans that rank many stored vectors at once, with the JDK's Vector API or without: blocks of float32 or float16 vectors anywhere, and
- * the whole of an immutable segment by one-byte codes first, proven never to lose a row.
- */
+/** Kernels that score many stored vectors at once, with or without the JDK's Vector API. Block kernels scan float32 or float16 vectors in any memory. The two-pass scanner searches an immutable segment by first pruning with quantized vectors, and provably never misses a row. */
 @NullMarked
 package io.lynse.engine.index.kernels;
 

@@ -36,7 +36,7 @@ import org.apache.lucene.store.Directory;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.junit.jupiter.api.Test;
 
-/** Compares graphs with those of Lucene's own writer, which links every row. Released data has such graphs. */
+/** Compares graphs with those from Lucene's own writer, which links every row. Data from released versions contains such graphs. */
 class GraphFilesIT {
 
     private static final GraphSpec SPEC = new GraphSpec(Metric.L2, 8, 32);

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The largest graph that is allowed is built in a small heap, a quarter of which requests have taken; a larger one is refused. Whichever
- * runs out of memory ends its process. With two links per node the lists are nearly full, so little of the bound is slack.
- */
+/** Builds the largest allowed graph in a small heap, a quarter of which is reserved to simulate requests, and checks that a larger graph is rejected. Running out of memory ends the child process. With m = 2, the neighbor lists are nearly full, so the estimate has little slack. */
 class GraphHeapIT {
 
     private static final int HEAP_MIB = 64;
@@ -65,8 +62,7 @@ class GraphHeapIT {
                 add(engine, id, rows - rows / 8);
                 engine.setIndex(id, "HNSW-L2", 2, CANDIDATES);
                 built(engine, id, rows - rows / 8);
-                // more than the tail may have: the graph is begun with the one before; at once, or a graph may be made of its first batches
-                // and leave the last ones to the tail for good
+                // Add more rows than the tail allows, so that a merge extends the existing graph. Use a single batch. Otherwise, a merge could start after the first batches and leave the rest in the tail permanently.
                 engine.bulkAdd(id, rows(rows / 8));
                 engine.engine().checkpoint();
                 built(engine, id, rows);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Merges where there is not enough of something. */
+/** Tests graph merges that run out of disk space or heap. */
 class GraphMergesIT {
 
     private static final int ROWS = 3_000;
@@ -66,11 +66,11 @@ class GraphMergesIT {
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
         assertThat(state().problem()).satisfies(problem -> {
             assertThat(problem.cause()).isEqualTo(Cause.DISK);
-            assertThat(problem.text()).contains("no room");
+            assertThat(problem.text()).contains("no space left");
         });
         assertThat(failed).hasPositiveValue();
         assertThat(merges.counts().failed()).isEqualTo(1);
-        writer.maybeMerge(); // in the pause nothing is begun
+        writer.maybeMerge(); // No merge starts during the backoff.
         assertThat(ended).hasValue(1);
         add(10);
         assertThat(state().rows()).isEqualTo(ROWS + 10);
@@ -148,7 +148,7 @@ class GraphMergesIT {
         }
     }
 
-    /** Has no room for what a merge writes while it is full. */
+    /** A directory that fails merge writes while {@code full} is set. */
     private static final class SmallDisk extends FilterDirectory {
 
         private volatile boolean full;
@@ -164,7 +164,7 @@ class GraphMergesIT {
             return new FilterIndexOutput("small", name, output) {
                 @Override
                 public void writeBytes(byte[] bytes, int offset, int length) throws IOException {
-                    if (full) throw new IOException("no room");
+                    if (full) throw new IOException("no space left");
                     super.writeBytes(bytes, offset, length);
                 }
             };

@@ -4,7 +4,7 @@ import io.lynse.engine.index.Distances;
 import io.lynse.model.Metric;
 import java.util.stream.IntStream;
 
-/** The answer by definition, in plain loops over {@link Distances}. */
+/** The reference search, which scores every row with {@link Distances}. */
 final class BruteForce {
 
     private BruteForce() {}

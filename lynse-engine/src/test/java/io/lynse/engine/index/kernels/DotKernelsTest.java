@@ -19,7 +19,7 @@ class DotKernelsTest {
         check(components, new Random(components), false);
     }
 
-    /** All codes at their limits and of one sign: the sums of four products come as close to a short's limit as they can. */
+    /** Uses the largest codes with the same sign, so that a sum of four products comes as close as possible to overflowing a short. */
     @ParameterizedTest(name = "{0} components")
     @ValueSource(ints = {4, 384, 131_072})
     void doesNotOverflowAtTheLargestCodes(int components) {

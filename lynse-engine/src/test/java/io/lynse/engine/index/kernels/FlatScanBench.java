@@ -34,9 +34,9 @@ import org.apache.lucene.search.TopKnnCollector;
 import org.apache.lucene.store.MMapDirectory;
 
 /**
- * Scans of a real data set beside Lucene's stock exact search and a plain memory read. Every variant runs once per round, in turn,
- * so that a neighbour's load hits all alike; medians over the rounds, of wall time and of the calling thread's CPU time.
- * Arguments: the folder with base.f16 and queries.f16, dimension, times the data is repeated, rounds.
+ * Benchmarks scans of a real data set against Lucene's exact search and a plain memory read. Each round runs every variant once, so that background load affects them equally. The output is the median wall time and the median CPU time of the calling thread.
+ *
+ * <p>The arguments are the directory with base.f16 and queries.f16, the dimension, the number of times to repeat the data, and the number of rounds.
  */
 final class FlatScanBench {
 
@@ -83,7 +83,7 @@ final class FlatScanBench {
         SegmentVectors vectors = SegmentVectors.of(leaf.getFloatVectorValues("v")).orElseThrow();
         long began = System.nanoTime();
         vectors.prepare(() -> false);
-        System.out.printf("%d x %d, copy built cold in %.1f ms%n", vectors.rows(), dimension, (System.nanoTime() - began) / 1e6);
+        System.out.printf("%d x %d, cold quantization took %.1f ms%n", vectors.rows(), dimension, (System.nanoTime() - began) / 1e6);
         MemorySegment codes = vectors.copy().memory();
         MemorySegment large = Arena.global().allocate(256L << 20, 64).fill((byte) 1);
         var serial = FlatScanner.onOneThread();
@@ -92,7 +92,7 @@ final class FlatScanBench {
 
         var next = new int[1];
         add("read 256 MB", 1, large.byteSize(), () -> sink += read(large));
-        add("read copy", 1, codes.byteSize(), () -> sink += read(codes));
+        add("read quantized", 1, codes.byteSize(), () -> sink += read(codes));
         add("Lucene stock FLAT", 1, 4.0 * vectors.rows() * dimension, () -> {
             var collector = new TopKnnCollector(K, Integer.MAX_VALUE);
             leaf.searchNearestVectors("v", query(next[0]++), collector, AcceptDocs.fromLiveDocs(null, leaf.maxDoc()));
@@ -109,7 +109,7 @@ final class FlatScanBench {
             add("batch of " + batch, batch, codes.byteSize(), () -> sink += serial.searchAll(vectors, batch(next, batch), new ScanOptions(Metric.IP, K)).size());
         }
         add("batch of 32, 2 threads", 32, codes.byteSize(), () -> sink += parallel.searchAll(vectors, batch(next, 32), new ScanOptions(Metric.IP, K)).size());
-        add("build copy", 1, codes.byteSize(), () -> Int8Copy.of(vectors, () -> false).close());
+        add("quantize", 1, codes.byteSize(), () -> Int8Copy.of(vectors, () -> false).close());
 
         for (int i = 0; i < 15; i++) for (Variant variant : variants.values()) variant.body.run();
         var threads = ManagementFactory.getThreadMXBean();
@@ -129,7 +129,7 @@ final class FlatScanBench {
         vectors.close();
     }
 
-    /** The scan of a segment without a copy, in float32 and in float16, from memory outside the heap. */
+    /** Adds the unquantized block scans, in float32 and float16, over off-heap memory. */
     private void addBlocks(SegmentVectors vectors, int batch, int[] next) {
         for (ElementType elements : ElementType.values()) {
             long rowBytes = (long) dimension * elements.bytes();
@@ -165,7 +165,7 @@ final class FlatScanBench {
             counts.add(within);
         }
         counts.sort(null);
-        System.out.printf("rows left by the first pass: median %d, 90 %% %d, most %d%n", counts.get(100), counts.get(180), counts.get(199));
+        System.out.printf("candidates after the first pass: median %d, p90 %d, max %d%n", counts.get(100), counts.get(180), counts.get(199));
     }
 
     private static void print(String name, Variant variant) {
@@ -235,7 +235,7 @@ final class FlatScanBench {
             document.add(field);
             for (int i = 0; i < copies; i++) {
                 for (float[] row : rows) {
-                    // Copies must not be duplicates: ties would be scored in vain.
+                    // Rotate each repetition, because duplicates would tie and cause extra rescoring.
                     float[] shifted = i == 0 ? row : rotated(row, i);
                     field.setVectorValue(shifted);
                     writer.addDocument(document);

@@ -18,14 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The scanner against {@link BruteForce}: rows and the bits of scores, for every shape of data, in float32 and in float16. Give a seed by {@code -Dkernels.seed=N};
- * {@code -Dlynse.engine.seeds=N} (3) chooses how many for each shape.
- */
+/** Checks that the scanner returns the same rows and bit-identical scores as {@link BruteForce}, for every data shape in float32 and float16. {@code -Dkernels.seed=N} sets the seed, and {@code -Dlynse.engine.seeds=N} (default 3) sets the number of seeds per shape. */
 class FlatScannerPropertyTest {
 
     private static final int[] DIMENSIONS = {1, 2, 3, 4, 5, 7, 8, 13, 16, 31, 33, 64, 100, 127, 129, 255, 384, 513, 1030};
-    private static final long SEED = Long.getLong("kernels.seed", 20251441L); // with the next ones it meets all dimensions
+    private static final long SEED = Long.getLong("kernels.seed", 20251441L); // This seed and its successors cover all dimensions.
     private static final int SEEDS = Integer.getInteger("lynse.engine.seeds", 3);
     private static final List<Metric> METRICS = List.of(Metric.IP, Metric.L2, Metric.COSINE);
 
@@ -51,7 +48,7 @@ class FlatScannerPropertyTest {
     void findsWhatBruteForceFinds(Shape shape, ElementType elements, long seed) {
         var random = new Random(seed * 31 + shape.ordinal());
         int dimension = DIMENSIONS[random.nextInt(DIMENSIONS.length)];
-        // Enough for two passes, and a last group that is full, nearly full or nearly empty.
+        // Enough rows for the two-pass scan, with a last group of varying size.
         int count = 513 + random.nextInt(700);
         float[][] rows = shape.rows(random, count, dimension);
         if (elements == ElementType.FLOAT16) roundToHalves(rows);
@@ -71,7 +68,7 @@ class FlatScannerPropertyTest {
         }
     }
 
-    /** The scan must also be right where it runs on several threads in pieces, which small segments do not. */
+    /** Small segments are never split across threads, so this case uses a large one. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("metrics")
     void findsWhatBruteForceFindsOnSeveralThreads(Metric metric) {
@@ -93,7 +90,7 @@ class FlatScannerPropertyTest {
         return METRICS;
     }
 
-    /** What is too large for float16 becomes the largest there is. */
+    /** Rounds to float16, clamping values to its finite range. */
     private static void roundToHalves(float[][] rows) {
         for (float[] row : rows) {
             for (int i = 0; i < row.length; i++) row[i] = Float.float16ToFloat(Float.floatToFloat16(Math.clamp(row[i], -65_504, 65_504)));
@@ -122,7 +119,7 @@ class FlatScannerPropertyTest {
             case 0 -> options = options.accept(AcceptRows.of(live(random, count, 0.5)));
             case 1 -> options = options.accept(AcceptRows.of(live(random, count, 0.01)));
             case 2 -> {
-                // A block of deleted rows, whole groups among them.
+                // Delete a contiguous range that includes entire groups.
                 var live = new BitSet(count);
                 live.set(0, count);
                 live.clear(count / 5, count / 2);
@@ -156,7 +153,7 @@ class FlatScannerPropertyTest {
 
     private static void assertSame(SegmentHits found, SegmentHits expected, String what) {
         assertThat(found.rows()).as(what).isEqualTo(expected.rows());
-        // By bits, but for the two zeros, which are one score.
+        // The scores must be identical, except that -0.0 equals 0.0.
         assertThat(found.scores()).as(what).usingComparatorWithPrecision(0f).containsExactly(expected.scores());
     }
 }

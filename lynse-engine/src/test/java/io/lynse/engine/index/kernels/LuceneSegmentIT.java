@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Scans over segments as Lucene wrote them: dense and sparse, compound files, deleted documents, with and without a graph. */
+/** Scans segments written by Lucene: dense and sparse, in compound files, with deleted documents, and with and without a graph. */
 class LuceneSegmentIT {
 
     private static final int DIMENSION = 37;

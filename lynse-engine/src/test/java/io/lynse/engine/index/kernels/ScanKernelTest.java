@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ScanKernelTest {
 
-    private static final int ROWS = 11; // two tiles of four and a rest
+    private static final int ROWS = 11; // Two tiles of four, and a remainder.
 
     static Stream<Integer> dimensions() {
         return IntStream.concat(IntStream.rangeClosed(1, 40), IntStream.of(63, 64, 65, 384, 1000)).boxed();
@@ -33,13 +33,13 @@ class ScanKernelTest {
         var random = new Random(dimension);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory = arena.allocate((long) (ROWS + 1) * dimension * elements.bytes());
-            long from = (long) dimension * elements.bytes(); // not aligned to a vector
+            long from = (long) dimension * elements.bytes(); // Deliberately unaligned.
             var rows = new float[ROWS][];
             for (int r = 0; r < ROWS; r++) {
                 rows[r] = gaussian(random, dimension);
                 long at = from + (long) r * dimension * elements.bytes();
                 StoredElements.write(elements, rows[r], dimension, memory, at);
-                StoredElements.read(elements, memory, at, rows[r], dimension); // what the kernels are to see
+                StoredElements.read(elements, memory, at, rows[r], dimension); // Read back the rounded values.
             }
             for (ScanKernels kernels : ScanKernels.values()) {
                 ScanKernel kernel = kernels.over(elements);
@@ -74,7 +74,7 @@ class ScanKernelTest {
         }
     }
 
-    /** Else a row could win or lose a tie by where it happens to lie. */
+    /** Otherwise, a row's position could decide a tie. */
     @ParameterizedTest(name = "dimension {0} in {1}")
     @MethodSource("kernels")
     void equalRowsGetEqualResultsWhereverTheyLie(int dimension, ElementType elements) {

@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The proof in {@link ScoreBound}, row by row: no exact score lies outside its bounds, and the vector test keeps what the bounds allow. */
+/** Checks the proof in {@link ScoreBound} for each row: the exact score lies within its bounds, and the vectorized test never excludes a row at its own score. */
 class ScoreBoundPropertyTest {
 
     private static final long SEED = Long.getLong("kernels.seed", 20251125L);
@@ -24,7 +24,7 @@ class ScoreBoundPropertyTest {
                 for (int i = 0; i < 12; i++) {
                     int target = random.nextInt(rows.length);
                     float[] query = switch (i % 4) {
-                        // What the codes of a row lose, as a query: here Cauchy-Schwarz is an equality.
+                        // With the row's quantization error as the query, Cauchy-Schwarz holds with equality.
                         case 0 -> loss(segment.copy(), rows[target], target);
                         case 1 -> plus(rows[target], loss(segment.copy(), rows[target], target));
                         case 2 -> rows[target].clone();
@@ -50,7 +50,7 @@ class ScoreBoundPropertyTest {
             String what = "%s %s %d-d row %d: %s in [%s, %s]".formatted(shape, metric, query.length, row, badness, bound.low, bound.high);
             assertThat(bound.low <= badness && badness <= bound.high).as(what).isTrue();
             bound.limit(badness);
-            assertThat(bound.reachable(dots, 0, copy.statistics(group)) >>> lane & 1).as("reachable at its own score: " + what).isEqualTo(1);
+            assertThat(bound.reachable(dots, 0, copy.statistics(group)) >>> lane & 1).as("not excluded at its own score: " + what).isEqualTo(1);
         }
     }
 

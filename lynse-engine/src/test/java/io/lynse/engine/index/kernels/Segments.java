@@ -5,12 +5,12 @@ import io.lynse.model.ElementType;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Rows laid out as a segment keeps them. */
+/** Creates {@link SegmentVectors} from arrays. */
 final class Segments {
 
     private Segments() {}
 
-    /** @param offset bytes before the first row, so that rows lie anywhere */
+    /** @param offset the number of bytes before the first row, to test different alignments */
     static SegmentVectors of(ElementType elements, float[][] rows, int dimension, int offset) {
         int rowBytes = dimension * elements.bytes();
         long bytes = (long) rows.length * rowBytes;

@@ -2,7 +2,7 @@ package io.lynse.engine.index.kernels;
 
 import java.util.Random;
 
-/** Kinds of data, most of them chosen to defeat one-byte codes, the mean, the bounds or the arithmetic. */
+/** Data distributions for tests. Most are adversarial for the quantization, the mean, the bounds or the arithmetic. */
 enum Shape {
     GAUSSIAN {
         @Override
@@ -16,7 +16,7 @@ enum Shape {
             return unit(gaussian(random, dimension, 1));
         }
     },
-    /** Rows that differ in their last bits only: every bound overlaps every other. */
+    /** Rows that differ only in their last bits, so that all bounds overlap. */
     NEAR_TIES {
         @Override
         float[] row(Random random, int dimension, int i) {
@@ -73,14 +73,14 @@ enum Shape {
             return row;
         }
     },
-    /** One row may be 10^70 times as long as another. */
+    /** Row norms differ by up to a factor of 10^70. */
     MIXED_SCALES {
         @Override
         float[] row(Random random, int dimension, int i) {
             return gaussian(random, dimension, (float) Math.pow(10, random.nextInt(70) - 35));
         }
     },
-    /** The codes see one component; the others decide. */
+    /** One component dominates the quantization, but the others decide the ranking. */
     ONE_HUGE_COMPONENT {
         @Override
         float[] row(Random random, int dimension, int i) {
@@ -89,7 +89,7 @@ enum Shape {
             return row;
         }
     },
-    /** Far from zero, close together: inner products and norms cancel. */
+    /** A tight cluster far from the origin, so that inner products and norms cancel. */
     OFFSET {
         @Override
         float[] row(Random random, int dimension, int i) {

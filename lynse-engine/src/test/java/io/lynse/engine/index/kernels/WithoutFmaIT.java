@@ -19,7 +19,7 @@ import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
 import org.junit.jupiter.api.Test;
 
-/** On a CPU without fused multiply-add, the kernels multiply and add, and their error bounds hold. */
+/** Checks that the kernels avoid fused multiply-add on a CPU that lacks it, and that their error bounds still hold. */
 class WithoutFmaIT {
 
     /** The name {@code fma} in a constant pool: tag 1, length 3, text. */

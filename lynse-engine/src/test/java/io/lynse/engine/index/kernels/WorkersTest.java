@@ -35,7 +35,7 @@ class WorkersTest {
         Workers.run(queue::add, 3, runs::incrementAndGet);
 
         queue.forEach(Runnable::run);
-        assertThat(runs).as("late turns do nothing").hasValue(1);
+        assertThat(runs).as("helpers that start late do nothing").hasValue(1);
     }
 
     @Test

@@ -9,13 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/**
- * One channel to each of the other owners, for all that Raft and its watch say there. So whoever stands for election finds the lines open: that is the moment in
- * which everybody waits. Safe for use by several threads.
- */
+/** One channel to each other metadata owner, shared by Raft and the leader monitor. The channels are therefore already open when an election starts, which is when latency matters most. This class is thread-safe. */
 public final class OwnerLines implements AutoCloseable {
 
-    /** Between two attempts to connect: gRPC's own pauses grow to two minutes. */
+    /** The interval between connection attempts. The default backoff of gRPC grows to two minutes. */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private record Line(ManagedChannel channel, AtomicLong retriedAt) {}
@@ -25,20 +22,26 @@ public final class OwnerLines implements AutoCloseable {
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
 
     /**
-     * @param connect opens a channel to {@code host:port}, with the cluster's key; it connects at its first call
-     * @param nanos   a clock like {@link System#nanoTime}
+     * Creates an empty set of channels.
+     *
+     * @param connect opens an authenticated channel to {@code host:port}, which connects on its first call
+     * @param nanos a clock like {@link System#nanoTime}
      */
     public OwnerLines(Function<String, ManagedChannel> connect, LongSupplier nanos) {
         this.connect = connect;
         this.nanos = nanos;
     }
 
-    /** Closed by this alone. @param address {@code host:port} */
+    /**
+     * Returns the channel to an owner. The caller must not close it.
+     *
+     * @param address {@code host:port}
+     */
     public ManagedChannel to(String address) {
         return line(address).channel;
     }
 
-    /** Whether the line stands; if not, it is being connected. To be asked often: nothing else keeps it open. */
+    /** Returns whether the channel is connected, and starts connecting it if not. Call this often, because nothing else keeps an idle channel open. */
     public boolean stands(String address) {
         Line line = line(address);
         ConnectivityState state = line.channel.getState(true);
@@ -48,7 +51,7 @@ public final class OwnerLines implements AutoCloseable {
         return state == ConnectivityState.READY;
     }
 
-    /** Nobody is there any more. Whoever asks for it all the same gets a new one. */
+    /** Closes the channel to an address that is no longer used. A later request for it opens a new one. */
     void drop(String address) {
         Line line = lines.remove(address);
         if (line != null) line.channel.shutdown();

@@ -21,7 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
-/** What the other owners send. Refused until Raft is up on this node, and again once it is closed. */
+/** Receives Raft messages from the other owners. Rejects them before Raft has started on this node and after it has closed. */
 public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
 
     private volatile @Nullable RaftServer server;
@@ -65,7 +65,7 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
 
     private <Q> void serve(
             Parser<Q> parser, Function<Q, RaftRpcRequestProto> header, RaftMessage in, StreamObserver<RaftMessage> out, Handler<Q> handler) {
-        // Without a handler, an answer to a caller that has given up throws.
+        // Without a cancel handler, responding to a cancelled call throws.
         ((ServerCallStreamObserver<RaftMessage>) out).setOnCancelHandler(() -> {});
         RaftServer running = server;
         if (running == null) {
@@ -88,16 +88,13 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
         }
     }
 
-    /**
-     * Ratis itself answers whatever comes. A new disk at an owner's address would then vote and acknowledge in the name of the owner that was
-     * there, and what a majority had would no longer be with a majority.
-     */
+    /** Rejects a message that is addressed to another node id, which Ratis does not check. Otherwise a new disk at an owner's address would vote and acknowledge as the previous owner, and committed entries might no longer be on a quorum. */
     private static void requireMeant(RaftServer running, RaftRpcRequestProto header) throws IOException {
         String meant = header.getReplyId().toStringUtf8();
         if (!meant.equals(running.getId().toString())) throw new IOException("this is node " + running.getId() + ", not " + meant);
     }
 
-    /** Not ready, paused, no such group: to an owner all of them say "try again later". */
+    /** Maps every failure (not ready, paused, unknown group) to UNAVAILABLE, which makes the sender retry. */
     private static StatusRuntimeException later(Throwable failure) {
         Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return Status.UNAVAILABLE.withDescription(cause.toString()).asRuntimeException();

@@ -40,10 +40,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/** How Ratis' elections, log appenders and reads reach the other owners. One batch is under way per follower, as its default appender does. */
+/** Sends the elections, log appends and reads of Ratis to the other owners. One batch per follower is in flight at a time, as the default appender of Ratis does. */
 final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
-    /** A chunk is written and forced, and the last one makes the follower load its state again. */
+    /** Multiplies the timeout for snapshot chunks. Each chunk is written and fsynced, and the last one makes the follower reload its state. */
     private static final int SNAPSHOT_PATIENCE = 10;
 
     private final SharedPortRpc type;
@@ -64,7 +64,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         return type;
     }
 
-    /** Not known here: others reach this node by the address that their configuration has. Ratis only names its own peer by it. */
+    /** Returns a placeholder. Other owners use the address in their configuration, and Ratis uses this one only to label its own peer. */
     @Override
     public InetSocketAddress getInetSocketAddress() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -80,7 +80,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         link.inbound().close();
     }
 
-    /** Called with every configuration that Ratis sees. Its own map of peers would keep the first address of each for ever. */
+    /** Called for every configuration that Ratis sees. The peer map of Ratis would keep the first address of each peer forever. */
     @Override
     public void addRaftPeers(Collection<RaftPeer> configured) {
         for (RaftPeer peer : configured) {
@@ -89,7 +89,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         }
     }
 
-    /** Channels connect again by themselves; {@link #failure} says when. */
+    /** Does nothing, because channels reconnect automatically. See {@link #failure}. */
     @Override
     public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 
@@ -133,7 +133,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
 
     private ManagedChannel channelTo(RaftRpcRequestProto header) throws IOException {
         String address = addresses.get(RaftPeerId.valueOf(header.getReplyId()));
-        if (address == null) throw new Unreachable("no address is known of owner " + header.getReplyId().toStringUtf8());
+        if (address == null) throw new Unreachable("no address is known for metadata owner " + header.getReplyId().toStringUtf8());
         return link.lines().to(address);
     }
 
@@ -178,10 +178,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         return answer;
     }
 
-    /**
-     * The log appender ends on InterruptedIOException and tries again after any other IOException. A channel that could not connect would wait
-     * up to two minutes before the next attempt, so an owner that returns would be found late: its back-off is reset.
-     */
+    /** Converts a gRPC failure. The log appender stops on InterruptedIOException and retries after any other IOException. The channel's backoff is reset, because it could otherwise delay reconnecting to a restarted owner by up to two minutes. */
     private static IOException failure(ManagedChannel channel, StatusRuntimeException failed) {
         if (failed.getCause() instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
             var interrupted = new InterruptedIOException(failed.getMessage());
@@ -194,7 +191,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         return new Unreachable(status.getCode() + " " + status.getDescription() + (cause == null ? "" : ", " + cause.getMessage()));
     }
 
-    /** Has no stack trace: the log appender logs every tenth failure with it, four times a second for each dead owner. */
+    /** Has no stack trace, because the log appender logs every tenth failure: four times a second for each owner that is down. */
     private static final class Unreachable extends IOException {
         Unreachable(String message) {
             super(message);

@@ -15,19 +15,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/**
- * A transport of Apache Ratis over a gRPC server that is there already: {@link RaftInbound} is one more service of that server,
- * {@link RaftOutbound} calls through {@link OwnerLines}. Ratis makes a transport by its class name, so what it needs of the
- * node travels in Ratis' parameters.
- */
+/** An Apache Ratis transport that shares the node's existing gRPC server. {@link RaftInbound} is a service of that server, and {@link RaftOutbound} calls through {@link OwnerLines}. Ratis instantiates a transport by class name, so its dependencies are passed in the Ratis parameters. */
 public final class SharedPortRpc implements RpcType {
 
     private static final String LINK = "lynse.raft.link";
 
     /**
-     * What the node lends to Raft.
+     * The node's objects that the transport needs.
      *
-     * @param lines closed by the node, when Raft has ended
+     * @param lines closed by the node after Raft has stopped
      */
     public record Link(RaftInbound inbound, OwnerLines lines, Followers followers) {
         public Parameters asParameters() {

@@ -1,4 +1,4 @@
-/** Raft's messages over the node's own gRPC port, with its key and its limits. */
+/** Carries Raft messages over the node's own gRPC port, with the same API key and limits. */
 @NullMarked
 package io.lynse.shard.owner.raft;
 

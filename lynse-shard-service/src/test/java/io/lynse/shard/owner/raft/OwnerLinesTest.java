@@ -22,7 +22,7 @@ class OwnerLinesTest {
         return channel;
     }, now::get);
 
-    /** Nothing else says anything there before an election. */
+    /** No other traffic uses the channel before an election. */
     @Test
     void anOwnerThatIsAwayIsTriedOnceASecond() {
         channel.state = ConnectivityState.TRANSIENT_FAILURE;
