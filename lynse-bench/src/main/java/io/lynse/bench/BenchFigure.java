@@ -104,12 +104,12 @@ enum BenchFigure {
     }
 
     private final Section section;
-    private final String meaning;
+    private final String description;
     private final int decimals;
 
-    BenchFigure(Section section, String meaning, int decimals) {
+    BenchFigure(Section section, String description, int decimals) {
         this.section = section;
-        this.meaning = meaning;
+        this.description = description;
         this.decimals = decimals;
     }
 
@@ -118,8 +118,8 @@ enum BenchFigure {
     }
 
     /** Returns the description, which starts with the unit. */
-    String meaning() {
-        return meaning;
+    String description() {
+        return description;
     }
 
     int decimals() {

@@ -26,7 +26,7 @@ public final class BenchMain implements Runnable {
             // A URL, because in the Docker image Logback's class loader does not see this jar.
             System.setProperty("logback.configurationFile", String.valueOf(BenchMain.class.getResource("/logback-bench.xml")));
         }
-        return new CommandLine(new BenchMain()).setExecutionExceptionHandler(BenchMain::explain).setUsageHelpWidth(110).execute(arguments);
+        return new CommandLine(new BenchMain()).setExecutionExceptionHandler(BenchMain::reportFailure).setUsageHelpWidth(110).execute(arguments);
     }
 
     @Override
@@ -35,8 +35,8 @@ public final class BenchMain implements Runnable {
         throw new ParameterException(spec.commandLine(), "missing subcommand: name the benchmark to run");
     }
 
-    private static int explain(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
-        if (!(failure instanceof BenchFailed)) throw failure;
+    private static int reportFailure(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+        if (!(failure instanceof BenchFailedException)) throw failure;
         command.getErr().println("lynse bench: " + failure.getMessage());
         return CommandLine.ExitCode.SOFTWARE;
     }

@@ -7,7 +7,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Epoch;
 import io.lynse.shard.entry.EncodedEntry;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
@@ -34,7 +34,7 @@ final class BenchNode implements AutoCloseable {
     private static final Duration WARM_UP_MAX = Duration.ofMinutes(2);
     private static final Epoch EPOCH = new Epoch(1);
     private static final String DATABASE = "bench";
-    private static final int UNDER_WAY = 4;
+    private static final int IN_FLIGHT_MAX = 4;
 
     private final Path directory;
     private Engine engine;
@@ -70,12 +70,12 @@ final class BenchNode implements AutoCloseable {
      * @return the elapsed seconds
      */
     static double warmUp(Path directory) throws InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (Engine engine = Engine.open(EngineSettings.of(directory).withWarmUp(true))) {
-            while (engine.health().isWarmingUp() && System.nanoTime() - began < WARM_UP_MAX.toNanos()) Thread.sleep(5);
+            while (engine.health().isWarmingUp() && System.nanoTime() - startNanos < WARM_UP_MAX.toNanos()) Thread.sleep(5);
         }
         delete(directory);
-        return (System.nanoTime() - began) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
     static BenchNode existing(Path directory) {
@@ -93,7 +93,7 @@ final class BenchNode implements AutoCloseable {
     /**
      * Submits an entry and waits until it is applied.
      *
-     * @throws BenchFailed if the entry is rejected
+     * @throws BenchFailedException if the entry is rejected
      */
     void apply(EncodedEntry entry) {
         check(send(entry).join());
@@ -105,20 +105,20 @@ final class BenchNode implements AutoCloseable {
 
     /** Waits until all entries are applied. */
     void applyAll(List<EncodedEntry> entries) {
-        var waiting = new ArrayDeque<CompletableFuture<Applied>>();
+        var waiting = new ArrayDeque<CompletableFuture<ApplyResult>>();
         for (EncodedEntry entry : entries) {
-            if (waiting.size() == UNDER_WAY) check(waiting.remove().join());
+            if (waiting.size() == IN_FLIGHT_MAX) check(waiting.remove().join());
             waiting.add(send(entry));
         }
-        for (CompletableFuture<Applied> sent : waiting) check(sent.join());
+        for (CompletableFuture<ApplyResult> sent : waiting) check(sent.join());
     }
 
     /** Closes the engine cleanly and returns the milliseconds it takes to reopen it. */
     double reopen() {
         engine.close();
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         engine = Engine.open(settings(directory));
-        return (System.nanoTime() - began) / 1e6;
+        return (System.nanoTime() - startNanos) / 1e6;
     }
 
     @Override
@@ -126,9 +126,9 @@ final class BenchNode implements AutoCloseable {
         engine.close();
     }
 
-    static void delete(Path folder) {
-        if (!Files.exists(folder)) return;
-        try (Stream<Path> files = Files.walk(folder)) {
+    static void delete(Path directory) {
+        if (!Files.exists(directory)) return;
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -150,11 +150,11 @@ final class BenchNode implements AutoCloseable {
         return EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)); // checkpoints run only when they are measured
     }
 
-    private CompletableFuture<Applied> send(EncodedEntry entry) {
+    private CompletableFuture<ApplyResult> send(EncodedEntry entry) {
         return engine.submit(EPOCH, entry.type(), entry.version(), entry.payload());
     }
 
-    private static void check(Applied applied) {
-        if (applied.result() instanceof Applied.Refused(var error)) throw new BenchFailed("the engine rejected an entry: " + error);
+    private static void check(ApplyResult applied) {
+        if (applied.result() instanceof ApplyResult.Rejected(var error)) throw new BenchFailedException("the engine rejected an entry: " + error);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 final class ChangeTrial {
 
     private static final int WARM_UP = 200;
-    private static final int SINGLE = 500;
+    private static final int SINGLE_WRITES = 500;
     private static final int UPSERT_WARM_UPS = 3; // Lucene deletes and the merges that follow them are not compiled yet
 
     private final BenchNode node;
@@ -22,24 +22,24 @@ final class ChangeTrial {
         this.cpu = cpu;
     }
 
-    void run(Figures figures) {
+    void run(BenchResults results) {
         var millis = new Samples();
-        List<EncodedEntry> single = requests.single(WARM_UP + SINGLE);
+        List<EncodedEntry> single = requests.single(WARM_UP + SINGLE_WRITES);
         single.subList(0, WARM_UP).forEach(node::apply);
         for (EncodedEntry entry : single.subList(WARM_UP, single.size())) {
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             node.apply(entry);
-            millis.add((System.nanoTime() - began) / 1e6);
+            millis.add((System.nanoTime() - startNanos) / 1e6);
         }
-        figures.put(BenchFigure.WRITE_P50_MS, millis.median());
-        figures.put(BenchFigure.WRITE_P99_MS, millis.percentile(99));
+        results.put(BenchFigure.WRITE_P50_MS, millis.median());
+        results.put(BenchFigure.WRITE_P99_MS, millis.percentile(99));
         for (int i = 0; i < UPSERT_WARM_UPS; i++) apply(requests.upsertAll());
         Rates upserts = apply(requests.upsertAll());
-        figures.put(BenchFigure.UPSERT_ROWS_PER_S, upserts.perSecond);
-        figures.put(BenchFigure.UPSERT_ROWS_PER_CPU_S, upserts.perCpuSecond);
+        results.put(BenchFigure.UPSERT_ROWS_PER_S, upserts.perSecond);
+        results.put(BenchFigure.UPSERT_ROWS_PER_CPU_S, upserts.perCpuSecond);
         Rates deletes = apply(requests.deleteAll());
-        figures.put(BenchFigure.DELETE_ROWS_PER_S, deletes.perSecond);
-        figures.put(BenchFigure.DELETE_ROWS_PER_CPU_S, deletes.perCpuSecond);
+        results.put(BenchFigure.DELETE_ROWS_PER_S, deletes.perSecond);
+        results.put(BenchFigure.DELETE_ROWS_PER_CPU_S, deletes.perCpuSecond);
     }
 
     private record Rates(double perSecond, double perCpuSecond) {}
@@ -47,9 +47,9 @@ final class ChangeTrial {
     /** Measures the wall time until the last acknowledgement, and the CPU time until all flushes, fsyncs and merges are complete. */
     private Rates apply(List<EncodedEntry> entries) {
         StageCpu before = cpu.read();
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         node.applyAll(entries);
-        double seconds = (System.nanoTime() - began) / 1e9;
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         node.engine().checkpoint();
         cpu.awaitMerges();
         return new Rates(rows / seconds, rows * 1e9 / cpu.read().since(before).productNanos());

@@ -34,42 +34,42 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class Embeddings {
 
-    private static final int TRUTH_DEPTH = 100;
+    private static final int GROUND_TRUTH_K = 100;
     private static final JsonMapper JSON = new JsonMapper();
     private static final TypeReference<Map<String, @Nullable Object>> OBJECT = new TypeReference<>() {};
 
     private final Vectors rows;
     private final Vectors queries;
     private final List<Fields> fields;
-    private final IntBuffer truth;
+    private final IntBuffer groundTruth;
 
-    private Embeddings(Vectors rows, Vectors queries, List<Fields> fields, IntBuffer truth) {
+    private Embeddings(Vectors rows, Vectors queries, List<Fields> fields, IntBuffer groundTruth) {
         this.rows = rows;
         this.queries = queries;
         this.fields = fields;
-        this.truth = truth;
+        this.groundTruth = groundTruth;
     }
 
     /**
      * Loads a data set.
      *
-     * @throws BenchFailed if a file is missing or the file sizes are inconsistent
+     * @throws BenchFailedException if a file is missing or the file sizes are inconsistent
      */
-    static Embeddings read(Path folder) {
+    static Embeddings read(Path directory) {
         try {
-            ByteBuffer queries = bytes(folder.resolve("queries.f16"));
-            int queryCount = lines(folder.resolve("queries.meta.jsonl.gz")).size();
+            ByteBuffer queries = bytes(directory.resolve("queries.f16"));
+            int queryCount = lines(directory.resolve("queries.meta.jsonl.gz")).size();
             int dimension = queryCount == 0 ? 0 : queries.remaining() / Short.BYTES / queryCount;
-            if (dimension == 0) throw new BenchFailed(folder + " has no queries");
-            ByteBuffer base = bytes(folder.resolve("base.f16"));
-            List<Fields> fields = lines(folder.resolve("base.meta.jsonl.gz")).stream().map(line -> Fields.of(JSON.readValue(line, OBJECT))).toList();
-            IntBuffer truth = bytes(folder.resolve("queries.gt100.i32")).asIntBuffer();
-            if (truth.remaining() != queryCount * TRUTH_DEPTH) throw new BenchFailed(folder + ": the size of queries.gt100.i32 does not match " + queryCount + " queries");
+            if (dimension == 0) throw new BenchFailedException(directory + " has no queries");
+            ByteBuffer base = bytes(directory.resolve("base.f16"));
+            List<Fields> fields = lines(directory.resolve("base.meta.jsonl.gz")).stream().map(line -> Fields.of(JSON.readValue(line, OBJECT))).toList();
+            IntBuffer groundTruth = bytes(directory.resolve("queries.gt100.i32")).asIntBuffer();
+            if (groundTruth.remaining() != queryCount * GROUND_TRUTH_K) throw new BenchFailedException(directory + ": the size of queries.gt100.i32 does not match " + queryCount + " queries");
             return new Embeddings(
                     new Vectors(fields.size(), dimension, ElementType.FLOAT16, base),
-                    new Vectors(queryCount, dimension, ElementType.FLOAT16, queries), fields, truth);
+                    new Vectors(queryCount, dimension, ElementType.FLOAT16, queries), fields, groundTruth);
         } catch (IOException | IllegalArgumentException | JacksonException unusable) {
-            throw new BenchFailed("cannot use the data in " + folder + ": " + unusable.getMessage(), unusable);
+            throw new BenchFailedException("cannot use the data in " + directory + ": " + unusable.getMessage(), unusable);
         }
     }
 
@@ -93,7 +93,7 @@ final class Embeddings {
     double recall(int query, long[] found) {
         int hits = 0;
         for (int i = 0; i < found.length; i++) {
-            int wanted = truth.get(query * TRUTH_DEPTH + i);
+            int wanted = groundTruth.get(query * GROUND_TRUTH_K + i);
             for (long id : found) {
                 if (id == wanted) hits++;
             }
@@ -107,7 +107,7 @@ final class Embeddings {
     }
 
     private static void requireFile(Path file) {
-        if (!Files.isRegularFile(file)) throw new BenchFailed(file + " is missing");
+        if (!Files.isRegularFile(file)) throw new BenchFailedException(file + " is missing");
     }
 
     private static List<String> lines(Path file) throws IOException {

@@ -58,84 +58,84 @@ final class EngineBench implements Callable<Integer> {
         if (rounds < 1) throw new ParameterException(spec.commandLine(), "--rounds must be at least 1");
         PrintWriter progress = spec.commandLine().getErr();
         if (scratch != null) Files.createDirectories(scratch);
-        Path folder = scratch == null ? Files.createTempDirectory("lynse-bench-") : Files.createTempDirectory(scratch, "lynse-bench-");
+        Path directory = scratch == null ? Files.createTempDirectory("lynse-bench-") : Files.createTempDirectory(scratch, "lynse-bench-");
         try (var cpu = ThreadCpu.start()) {
-            Figures figures = measure(folder, cpu, progress);
-            if (!json) figures.print(System.out);
-            System.out.println(figures.toJson());
+            BenchResults results = measure(directory, cpu, progress);
+            if (!json) results.print(System.out);
+            System.out.println(results.toJson());
             return 0;
         } finally {
-            BenchNode.delete(folder);
+            BenchNode.delete(directory);
         }
     }
 
-    private Figures measure(Path folder, ThreadCpu cpu, PrintWriter progress) throws IOException, InterruptedException {
-        var figures = new Figures();
+    private BenchResults measure(Path directory, ThreadCpu cpu, PrintWriter progress) throws IOException, InterruptedException {
+        var results = new BenchResults();
         Path from = data == null ? sample() : data;
-        tell(progress, "reading " + from);
+        printProgress(progress, "reading " + from);
         Embeddings embeddings = Embeddings.read(from);
         int rows = embeddings.rows().count();
-        figures.put(BenchFigure.ROWS, rows);
-        figures.put(BenchFigure.DIMENSION, embeddings.dimension());
+        results.put(BenchFigure.ROWS, rows);
+        results.put(BenchFigure.DIMENSION, embeddings.dimension());
         ElementType elements = float16 ? ElementType.FLOAT16 : ElementType.FLOAT32;
-        figures.put(BenchFigure.ELEMENT_BYTES, elements.bytes());
-        figures.put(BenchFigure.CORES, Runtime.getRuntime().availableProcessors());
-        figures.put(BenchFigure.ROUNDS, rounds);
+        results.put(BenchFigure.ELEMENT_BYTES, elements.bytes());
+        results.put(BenchFigure.CORES, Runtime.getRuntime().availableProcessors());
+        results.put(BenchFigure.ROUNDS, rounds);
 
         var requests = new BenchRequests(embeddings);
-        if (warmUp) warmUp(folder.resolve("warm-up"), cpu, progress, figures);
+        if (warmUp) warmUp(directory.resolve("warm-up"), cpu, progress, results);
         var ingest = new IngestTrial(requests, rows, cpu);
-        ingest.run(folder.resolve("ingest"), embeddings.dimension(), elements, rounds, step -> tell(progress, step));
-        ingest.report(figures);
-        try (BenchNode node = BenchNode.empty(folder.resolve("engine"), embeddings.dimension(), elements)) {
+        ingest.run(directory.resolve("ingest"), embeddings.dimension(), elements, rounds, step -> printProgress(progress, step));
+        ingest.report(results);
+        try (BenchNode node = BenchNode.empty(directory.resolve("engine"), embeddings.dimension(), elements)) {
             node.applyAll(requests.add(0));
-            reopen(node, folder.resolve("crashed"), progress, figures);
-            tell(progress, "writing the index for Lucene's exact search");
-            try (StockFlat stock = StockFlat.write(folder.resolve("stock"), embeddings.rows());
+            reopen(node, directory.resolve("crashed"), progress, results);
+            printProgress(progress, "writing the index for Lucene's exact search");
+            try (StockFlat stock = StockFlat.write(directory.resolve("stock"), embeddings.rows());
                     var load = new QueryLoad(node.engine(), embeddings)) {
-                tell(progress, "exact search, " + rounds + " rounds");
-                new FlatTrial(node.engine(), load, stock).run(rounds, figures);
-                tell(progress, "searches with filters");
+                printProgress(progress, "exact search, " + rounds + " rounds");
+                new FlatTrial(node.engine(), load, stock).run(rounds, results);
+                printProgress(progress, "searches with filters");
                 var filters = new FilterTrial(node.engine(), embeddings, load);
-                filters.exactly(rounds, figures);
-                Space.measure(node, rows, figures);
-                tell(progress, "building and searching an HNSW graph");
-                new HnswTrial(node, load, filters, cpu).run(rounds, figures);
+                filters.measureExact(rounds, results);
+                SpaceUsage.measure(node, rows, results);
+                printProgress(progress, "building and searching an HNSW graph");
+                new HnswTrial(node, load, filters, cpu).run(rounds, results);
             }
-            tell(progress, "single writes, upserts, deletes");
-            new ChangeTrial(node, requests, rows, cpu).run(figures);
+            printProgress(progress, "single writes, upserts, deletes");
+            new ChangeTrial(node, requests, rows, cpu).run(results);
         }
-        return figures;
+        return results;
     }
 
-    private static void warmUp(Path directory, ThreadCpu cpu, PrintWriter progress, Figures figures) throws InterruptedException {
-        tell(progress, "warming up when the CPU is idle");
+    private static void warmUp(Path directory, ThreadCpu cpu, PrintWriter progress, BenchResults results) throws InterruptedException {
+        printProgress(progress, "warming up when the CPU is idle");
         StageCpu before = cpu.read();
-        figures.put(BenchFigure.WARM_UP_S, BenchNode.warmUp(directory));
-        figures.put(BenchFigure.WARM_UP_CPU_S, cpu.read().since(before).productNanos() / 1e9);
+        results.put(BenchFigure.WARM_UP_S, BenchNode.warmUp(directory));
+        results.put(BenchFigure.WARM_UP_CPU_S, cpu.read().since(before).productNanos() / 1e9);
     }
 
-    private void reopen(BenchNode node, Path crashed, PrintWriter progress, Figures figures) {
-        tell(progress, "reopening");
+    private void reopen(BenchNode node, Path crashed, PrintWriter progress, BenchResults results) {
+        printProgress(progress, "reopening");
         node.copyUncommitted(crashed);
         node.engine().checkpoint();
         var open = new Samples();
         for (int round = 0; round < rounds; round++) open.add(node.reopen());
-        figures.put(BenchFigure.OPEN_MS, open.median());
-        long began = System.nanoTime();
+        results.put(BenchFigure.OPEN_MS, open.median());
+        long startNanos = System.nanoTime();
         BenchNode replayed = BenchNode.existing(crashed);
-        figures.put(BenchFigure.REPLAY_MS, (System.nanoTime() - began) / 1e6);
+        results.put(BenchFigure.REPLAY_MS, (System.nanoTime() - startNanos) / 1e6);
         replayed.close();
         BenchNode.delete(crashed);
     }
 
     private static Path sample() {
         String home = System.getProperty("lynse.home");
-        if (home == null) throw new BenchFailed("specify the data set with --data, or start the benchmark with bin/lynse bench engine");
+        if (home == null) throw new BenchFailedException("specify the data set with --data, or start the benchmark with bin/lynse bench engine");
         return Path.of(home, "samples/debian-packages");
     }
 
-    private static void tell(PrintWriter progress, String step) {
+    private static void printProgress(PrintWriter progress, String step) {
         progress.println(step + " ...");
         progress.flush();
     }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /** Measures searches with filters that select a half, a tenth and a hundredth of the rows. The filters select the smallest values of the last integer field. In the package data set that field is the size, so the selected rows are scattered. Nothing is measured if there is no integer field. */
 final class FilterTrial {
 
-    private static final double INFINITE = -1e30; // below every inner product; a search with a threshold is exact
+    private static final double ACCEPT_ALL_THRESHOLD = -1e30; // below every inner product; a search with a threshold is exact
 
     private final Engine engine;
     private final QueryLoad load;
@@ -26,7 +26,7 @@ final class FilterTrial {
         sorted = IntStream.range(0, data.rows().count()).mapToObj(row -> data.fields(row).toMap().get(field)).filter(Long.class::isInstance).mapToLong(Long.class::cast).sorted().toArray();
     }
 
-    void exactly(int rounds, Figures figures) {
+    void measureExact(int rounds, BenchResults results) {
         if (sorted.length == 0) return;
         var rowsPerSecond = new Samples();
         for (int round = 0; round <= rounds; round++) {
@@ -34,45 +34,45 @@ final class FilterTrial {
             double seconds = QueryLoad.seconds(() -> engine.read(BenchNode.COLLECTION, new RowSelection.Where(condition(-1L - other)), false, false));
             if (round > 0) rowsPerSecond.add(sorted.length / seconds);
         }
-        figures.put(BenchFigure.FILTER_ROWS_PER_S, rowsPerSecond.median());
-        figures.put(BenchFigure.FILTERED_HALF_MS, millis(rounds, smallest(2)));
-        figures.put(BenchFigure.FILTERED_TENTH_MS, millis(rounds, smallest(10)));
-        figures.put(BenchFigure.FILTERED_HUNDREDTH_MS, millis(rounds, smallest(100)));
+        results.put(BenchFigure.FILTER_ROWS_PER_S, rowsPerSecond.median());
+        results.put(BenchFigure.FILTERED_HALF_MS, millis(rounds, smallestFraction(2)));
+        results.put(BenchFigure.FILTERED_TENTH_MS, millis(rounds, smallestFraction(10)));
+        results.put(BenchFigure.FILTERED_HUNDREDTH_MS, millis(rounds, smallestFraction(100)));
     }
 
-    void throughGraphs(int rounds, Figures figures) {
+    void measureHnsw(int rounds, BenchResults results) {
         if (sorted.length == 0) return;
-        figures.put(BenchFigure.HNSW_FILTERED_HALF_MS, millis(rounds, smallest(2)));
-        figures.put(BenchFigure.HNSW_FILTERED_HALF_RECALL, recall(smallest(2)));
-        figures.put(BenchFigure.HNSW_FILTERED_TENTH_MS, millis(rounds, smallest(10)));
-        figures.put(BenchFigure.HNSW_FILTERED_TENTH_RECALL, recall(smallest(10)));
+        results.put(BenchFigure.HNSW_FILTERED_HALF_MS, millis(rounds, smallestFraction(2)));
+        results.put(BenchFigure.HNSW_FILTERED_HALF_RECALL, recall(smallestFraction(2)));
+        results.put(BenchFigure.HNSW_FILTERED_TENTH_MS, millis(rounds, smallestFraction(10)));
+        results.put(BenchFigure.HNSW_FILTERED_TENTH_RECALL, recall(smallestFraction(10)));
     }
 
-    private Condition smallest(int share) {
-        return condition(sorted[sorted.length / share]);
+    private Condition smallestFraction(int divisor) {
+        return condition(sorted[sorted.length / divisor]);
     }
 
-    private Condition condition(long most) {
-        return new Condition("\"" + field + "\" <= " + most);
+    private Condition condition(long maxValue) {
+        return new Condition("\"" + field + "\" <= " + maxValue);
     }
 
     private double millis(int rounds, Condition where) {
         var millis = new Samples();
         for (int round = -1; round < rounds; round++) {
             var times = new Samples();
-            load.oneByOne(times, QueryLoad.OPTIONS.where(where));
+            load.runSequentially(times, QueryLoad.OPTIONS.where(where));
             if (round >= 0) millis.addAll(times);
         }
         return millis.median();
     }
 
     private double recall(Condition where) {
-        Query.Options exact = new Query.Options(QueryLoad.K, false, 0, OptionalDouble.of(INFINITE)).where(where);
+        Query.Options exact = new Query.Options(QueryLoad.K, false, 0, OptionalDouble.of(ACCEPT_ALL_THRESHOLD)).where(where);
         long found = 0;
         for (int q = 0; q < QueryLoad.QUERIES; q++) {
-            Hits right = engine.search(BenchNode.COLLECTION, new Query(load.query(q), exact));
-            Hits near = engine.search(BenchNode.COLLECTION, new Query(load.query(q), QueryLoad.OPTIONS.where(where)));
-            found += near.ids().toList().stream().filter(right.ids().toList()::contains).count();
+            Hits expected = engine.search(BenchNode.COLLECTION, new Query(load.query(q), exact));
+            Hits approximate = engine.search(BenchNode.COLLECTION, new Query(load.query(q), QueryLoad.OPTIONS.where(where)));
+            found += approximate.ids().toList().stream().filter(expected.ids().toList()::contains).count();
         }
         return (double) found / QueryLoad.QUERIES / QueryLoad.K;
     }

@@ -10,7 +10,7 @@ final class FlatTrial {
 
     private static final int STOCK_QUERIES = 60;
     private static final int PASSES = 60;
-    private static final int COLD = 20;
+    private static final int COLD_SAMPLES = 20;
     private static final long LARGE_BYTES = 256L << 20; // larger than any CPU cache
 
     private final Engine engine;
@@ -38,49 +38,49 @@ final class FlatTrial {
         this.stock = stock;
     }
 
-    void run(int rounds, Figures figures) throws InterruptedException {
-        figures.put(BenchFigure.FLAT_COPY_READY_S, awaitCopies());
+    void run(int rounds, BenchResults results) throws InterruptedException {
+        results.put(BenchFigure.FLAT_COPY_READY_S, awaitQuantization());
         long bytes = engine.scanCost(BenchNode.COLLECTION).bytes();
-        try (var large = new MemoryRead(LARGE_BYTES); var same = new MemoryRead(bytes)) {
-            for (int round = -1; round < rounds; round++) round(large, same, bytes, round >= 0); // the first round is a warm-up
+        try (var large = new MemoryRead(LARGE_BYTES); var scanSized = new MemoryRead(bytes)) {
+            for (int round = -1; round < rounds; round++) round(large, scanSized, bytes, round >= 0); // the first round is a warm-up
         }
-        figures.put(BenchFigure.MEMORY_READ_GB_S, memory.median());
-        figures.put(BenchFigure.MEMORY_READ_ALL_GB_S, memoryAll.median());
-        figures.put(BenchFigure.CACHED_READ_GB_S, cached.median());
-        figures.put(BenchFigure.FLAT_SCAN_MB, bytes / 1e6);
-        figures.put(BenchFigure.FLAT_READ_GB_S, qps.median() * bytes / 1e9);
-        figures.put(BenchFigure.FLAT_READ_SHARE, readShare.median());
-        figures.put(BenchFigure.FLAT_COLD_READ_GB_S, cold.median());
-        figures.put(BenchFigure.FLAT_COLD_READ_SHARE, coldShare.median());
-        figures.put(BenchFigure.FLAT_P50_MS, millis.median());
-        figures.put(BenchFigure.FLAT_P99_MS, millis.percentile(99));
-        figures.put(BenchFigure.FLAT_QPS, qps.median());
-        figures.put(BenchFigure.FLAT_ALL_QPS, allQps.median());
-        figures.put(BenchFigure.FLAT_BATCH_QPS, batchQps.median());
-        figures.put(BenchFigure.FLAT_RECALL_AT_10, load.recall());
-        figures.put(BenchFigure.LUCENE_FLAT_P50_MS, stockMillis.median());
-        figures.put(BenchFigure.LUCENE_FLAT_QPS, stockQps.median());
-        figures.put(BenchFigure.FLAT_SPEEDUP, speedup.median());
+        results.put(BenchFigure.MEMORY_READ_GB_S, memory.median());
+        results.put(BenchFigure.MEMORY_READ_ALL_GB_S, memoryAll.median());
+        results.put(BenchFigure.CACHED_READ_GB_S, cached.median());
+        results.put(BenchFigure.FLAT_SCAN_MB, bytes / 1e6);
+        results.put(BenchFigure.FLAT_READ_GB_S, qps.median() * bytes / 1e9);
+        results.put(BenchFigure.FLAT_READ_SHARE, readShare.median());
+        results.put(BenchFigure.FLAT_COLD_READ_GB_S, cold.median());
+        results.put(BenchFigure.FLAT_COLD_READ_SHARE, coldShare.median());
+        results.put(BenchFigure.FLAT_P50_MS, millis.median());
+        results.put(BenchFigure.FLAT_P99_MS, millis.percentile(99));
+        results.put(BenchFigure.FLAT_QPS, qps.median());
+        results.put(BenchFigure.FLAT_ALL_QPS, allQps.median());
+        results.put(BenchFigure.FLAT_BATCH_QPS, batchQps.median());
+        results.put(BenchFigure.FLAT_RECALL_AT_10, load.recall());
+        results.put(BenchFigure.LUCENE_FLAT_P50_MS, stockMillis.median());
+        results.put(BenchFigure.LUCENE_FLAT_QPS, stockQps.median());
+        results.put(BenchFigure.FLAT_SPEEDUP, speedup.median());
     }
 
     /** Returns the seconds until the quantized vectors are ready. The first search triggers their creation. */
-    private double awaitCopies() throws InterruptedException {
-        long began = System.nanoTime();
+    private double awaitQuantization() throws InterruptedException {
+        long startNanos = System.nanoTime();
         while (engine.scanCost(BenchNode.COLLECTION).waiting() > 0) Thread.sleep(5);
-        return (System.nanoTime() - began) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    private void round(MemoryRead large, MemoryRead same, long bytes, boolean counts) {
+    private void round(MemoryRead large, MemoryRead scanSized, long bytes, boolean recordSamples) {
         var plain = new Samples();
         var scan = new Samples();
-        for (int i = 0; i < COLD; i++) {
+        for (int i = 0; i < COLD_SAMPLES; i++) {
             int number = i;
             // The large plain read evicts everything that the following search reads from the CPU caches.
             plain.add(large.bytes() / 1e9 / QueryLoad.seconds(large::pass));
-            scan.add(bytes / 1e9 / QueryLoad.seconds(() -> load.one(number)));
+            scan.add(bytes / 1e9 / QueryLoad.seconds(() -> load.search(number)));
         }
-        double all = COLD * large.bytes() / 1e9 / QueryLoad.seconds(() -> large.passes(COLD, cores));
-        double again = PASSES * same.bytes() / 1e9 / QueryLoad.seconds(() -> same.passes(PASSES, 1));
+        double all = COLD_SAMPLES * large.bytes() / 1e9 / QueryLoad.seconds(() -> large.passes(COLD_SAMPLES, cores));
+        double cachedRate = PASSES * scanSized.bytes() / 1e9 / QueryLoad.seconds(() -> scanSized.passes(PASSES, 1));
         var stockTimes = new Samples();
         double stockRate = STOCK_QUERIES / QueryLoad.seconds(() -> {
             for (int i = 0; i < STOCK_QUERIES; i++) {
@@ -89,20 +89,20 @@ final class FlatTrial {
             }
         });
         var times = new Samples();
-        double rate = load.oneByOne(times);
-        double together = load.together();
-        double batched = load.batches();
-        if (!counts) return;
+        double rate = load.runSequentially(times);
+        double concurrentQps = load.runConcurrently();
+        double batched = load.runInBatches();
+        if (!recordSamples) return;
         memory.add(plain.median());
         memoryAll.add(all);
-        cached.add(again);
+        cached.add(cachedRate);
         cold.add(scan.median());
         coldShare.add(scan.median() / plain.median());
         stockMillis.add(stockTimes.median());
         stockQps.add(stockRate);
         millis.addAll(times);
         qps.add(rate);
-        allQps.add(together);
+        allQps.add(concurrentQps);
         batchQps.add(batched);
         readShare.add(rate * bytes / 1e9 / plain.median());
         speedup.add(rate / stockRate);
@@ -110,9 +110,9 @@ final class FlatTrial {
 
     private void stockSearch(int i) {
         try {
-            if (stock.search(load.query(i), QueryLoad.K).length == 0) throw new BenchFailed("a search returned no hits");
+            if (stock.search(load.query(i), QueryLoad.K).length == 0) throw new BenchFailedException("a search returned no hits");
         } catch (IOException failure) {
-            throw new BenchFailed("Lucene's search failed: " + failure.getMessage(), failure);
+            throw new BenchFailedException("Lucene's search failed: " + failure.getMessage(), failure);
         }
     }
 }

@@ -22,37 +22,37 @@ final class HnswTrial {
         this.cpu = cpu;
     }
 
-    void run(int rounds, Figures figures) {
+    void run(int rounds, BenchResults results) {
         StageCpu before = cpu.read();
-        long began = System.nanoTime();
-        index(MODE);
+        long startNanos = System.nanoTime();
+        setIndex(MODE);
         IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
-        if (state.phase() != IndexState.Phase.READY) throw new BenchFailed("the graph build failed: " + state.text());
-        figures.put(BenchFigure.HNSW_BUILD_S, (System.nanoTime() - began) / 1e9);
+        if (state.phase() != IndexState.Phase.READY) throw new BenchFailedException("the graph build failed: " + state.text());
+        results.put(BenchFigure.HNSW_BUILD_S, (System.nanoTime() - startNanos) / 1e9);
         cpu.awaitMerges();
-        figures.put(BenchFigure.HNSW_BUILD_CPU_S, cpu.read().since(before).productNanos() / 1e9);
+        results.put(BenchFigure.HNSW_BUILD_CPU_S, cpu.read().since(before).productNanos() / 1e9);
         var millis = new Samples();
         var qps = new Samples();
-        var together = new Samples();
+        var concurrentQps = new Samples();
         for (int round = -1; round < rounds; round++) {
             var times = new Samples();
-            double rate = load.oneByOne(times);
-            double all = load.together();
+            double rate = load.runSequentially(times);
+            double all = load.runConcurrently();
             if (round < 0) continue; // warm-up round
             millis.addAll(times);
             qps.add(rate);
-            together.add(all);
+            concurrentQps.add(all);
         }
-        figures.put(BenchFigure.HNSW_RECALL_AT_10, load.recall());
-        figures.put(BenchFigure.HNSW_P50_MS, millis.median());
-        figures.put(BenchFigure.HNSW_P99_MS, millis.percentile(99));
-        figures.put(BenchFigure.HNSW_QPS, qps.median());
-        figures.put(BenchFigure.HNSW_ALL_QPS, together.median());
-        filters.throughGraphs(rounds, figures);
-        index(BenchNode.EXACT);
+        results.put(BenchFigure.HNSW_RECALL_AT_10, load.recall());
+        results.put(BenchFigure.HNSW_P50_MS, millis.median());
+        results.put(BenchFigure.HNSW_P99_MS, millis.percentile(99));
+        results.put(BenchFigure.HNSW_QPS, qps.median());
+        results.put(BenchFigure.HNSW_ALL_QPS, concurrentQps.median());
+        filters.measureHnsw(rounds, results);
+        setIndex(BenchNode.EXACT);
     }
 
-    private void index(String mode) {
+    private void setIndex(String mode) {
         node.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder()
                 .setCollectionId(BenchNode.COLLECTION.value()).setIndex(IndexSetting.newBuilder().setMode(mode)).build());
     }

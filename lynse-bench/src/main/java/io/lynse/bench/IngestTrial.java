@@ -41,9 +41,9 @@ final class IngestTrial {
     void run(Path directory, int dimension, ElementType elements, int count, Consumer<String> progress) {
         for (int part = 0; part < 2; part++) {
             try (BenchNode node = BenchNode.empty(directory, dimension, elements)) {
-                int these = part == 0 ? WARM_UPS : count;
-                for (int round = 0; round < these; round++) {
-                    progress.accept((part == 0 ? "ingest, warm-up " : "ingest, round ") + (round + 1) + " of " + these);
+                int roundCount = part == 0 ? WARM_UPS : count;
+                for (int round = 0; round < roundCount; round++) {
+                    progress.accept((part == 0 ? "ingest, warm-up " : "ingest, round ") + (round + 1) + " of " + roundCount);
                     round(node, (long) round * rows);
                 }
             }
@@ -54,31 +54,31 @@ final class IngestTrial {
     private void round(BenchNode node, long firstId) {
         List<EncodedEntry> entries = requests.add(firstId);
         StageCpu before = cpu.read();
-        long began = System.nanoTime();
-        long submitting = ownNanos();
+        long startNanos = System.nanoTime();
+        long submitting = currentThreadCpuNanos();
         node.applyAll(entries);
-        submitting = ownNanos() - submitting;
-        double seconds = (System.nanoTime() - began) / 1e9;
-        long checkpoint = ownNanos();
+        submitting = currentThreadCpuNanos() - submitting;
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        long checkpoint = currentThreadCpuNanos();
         node.engine().checkpoint();
-        checkpoint = ownNanos() - checkpoint;
+        checkpoint = currentThreadCpuNanos() - checkpoint;
         cpu.awaitMerges();
         rounds.add(new Round(seconds, perRow(cpu.read().since(before), submitting, checkpoint)));
     }
 
-    void report(Figures figures) {
+    void report(BenchResults results) {
         Round cold = rounds.getFirst();
-        figures.put(BenchFigure.INGEST_COLD_ROWS_PER_S, rows / cold.wallSeconds);
-        figures.put(BenchFigure.INGEST_COLD_ROWS_PER_CPU_S, perCpuSecond(cold.microsPerRow.getOrDefault(BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0)));
+        results.put(BenchFigure.INGEST_COLD_ROWS_PER_S, rows / cold.wallSeconds);
+        results.put(BenchFigure.INGEST_COLD_ROWS_PER_CPU_S, perCpuSecond(cold.microsPerRow.getOrDefault(BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0)));
         List<Round> warm = rounds.subList(WARM_UPS, rounds.size());
         var wall = new Samples();
         for (Round round : warm) wall.add(round.wallSeconds);
-        figures.put(BenchFigure.INGEST_ROWS_PER_S, rows / wall.median());
-        for (BenchFigure figure : cold.microsPerRow.keySet()) {
-            figures.put(figure, warm.stream().mapToDouble(round -> round.microsPerRow.getOrDefault(figure, 0.0)).average().orElseThrow());
+        results.put(BenchFigure.INGEST_ROWS_PER_S, rows / wall.median());
+        for (BenchFigure metric : cold.microsPerRow.keySet()) {
+            results.put(metric, warm.stream().mapToDouble(round -> round.microsPerRow.getOrDefault(metric, 0.0)).average().orElseThrow());
         }
-        figures.put(BenchFigure.INGEST_ROWS_PER_CPU_S, perCpuSecond(figures.get(BenchFigure.CPU_US_PER_ROW_TOTAL)));
-        figures.put(BenchFigure.INGEST_BEST_ROWS_PER_CPU_S, perCpuSecond(
+        results.put(BenchFigure.INGEST_ROWS_PER_CPU_S, perCpuSecond(results.get(BenchFigure.CPU_US_PER_ROW_TOTAL)));
+        results.put(BenchFigure.INGEST_BEST_ROWS_PER_CPU_S, perCpuSecond(
                 warm.stream().mapToDouble(round -> round.microsPerRow.getOrDefault(BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0)).min().orElseThrow()));
     }
 
@@ -87,15 +87,15 @@ final class IngestTrial {
         nanos.put(BenchFigure.CPU_US_PER_ROW_SUBMIT, submitting);
         nanos.put(BenchFigure.CPU_US_PER_ROW_LOG, spent.of(Stage.LOG));
         nanos.put(BenchFigure.CPU_US_PER_ROW_APPLY, spent.of(Stage.APPLY));
-        nanos.put(BenchFigure.CPU_US_PER_ROW_FOLD, spent.of(Stage.FOLD));
+        nanos.put(BenchFigure.CPU_US_PER_ROW_FOLD, spent.of(Stage.FLUSH));
         nanos.put(BenchFigure.CPU_US_PER_ROW_CHECKPOINT, checkpoint);
-        nanos.put(BenchFigure.CPU_US_PER_ROW_MERGE, spent.of(Stage.MERGE) + spent.of(Stage.MERGED));
+        nanos.put(BenchFigure.CPU_US_PER_ROW_MERGE, spent.of(Stage.MERGE) + spent.of(Stage.MERGE_PUBLISH));
         nanos.put(BenchFigure.CPU_US_PER_ROW_COMPILER, spent.of(Stage.COMPILER));
         nanos.put(BenchFigure.CPU_US_PER_ROW_COLLECTOR, spent.of(Stage.COLLECTOR));
         nanos.put(BenchFigure.CPU_US_PER_ROW_OTHER, Math.max(0, spent.otherNanos() - submitting - checkpoint));
         nanos.put(BenchFigure.CPU_US_PER_ROW_TOTAL, spent.productNanos());
         var micros = new EnumMap<BenchFigure, Double>(BenchFigure.class);
-        nanos.forEach((figure, value) -> micros.put(figure, value / 1e3 / rows));
+        nanos.forEach((metric, value) -> micros.put(metric, value / 1e3 / rows));
         return micros;
     }
 
@@ -103,7 +103,7 @@ final class IngestTrial {
         return 1e6 / microsPerRow;
     }
 
-    private static long ownNanos() {
+    private static long currentThreadCpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 }

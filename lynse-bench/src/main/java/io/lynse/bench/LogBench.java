@@ -35,8 +35,8 @@ final class LogBench {
     }
 
     private static void run(Path directory, int rows, int writers, Duration time) throws Exception {
-        Path own = Files.createTempDirectory(directory, "log");
-        try (var log = WriteAheadLog.open(own, LogSettings.DEFAULT); var threads = Executors.newFixedThreadPool(writers)) {
+        Path logDirectory = Files.createTempDirectory(directory, "log");
+        try (var log = WriteAheadLog.open(logDirectory, LogSettings.DEFAULT); var threads = Executors.newFixedThreadPool(writers)) {
             long cpu = processCpuNanos();
             long start = System.nanoTime();
             long end = start + time.toNanos();
@@ -52,7 +52,7 @@ final class LogBench {
                     rows, ROW_BYTES, writers, done / seconds, sorted.length / seconds, sorted[sorted.length / 2] / 1e3,
                     sorted[(int) (sorted.length * 0.99)] / 1e3, (processCpuNanos() - cpu) / 1e3 / done);
         } finally {
-            delete(own);
+            delete(logDirectory);
         }
     }
 

@@ -37,12 +37,12 @@ final class QueryLoad implements AutoCloseable {
         return data.queries().row(i % data.queries().count());
     }
 
-    void one(int i) {
-        one(i, OPTIONS);
+    void search(int i) {
+        search(i, OPTIONS);
     }
 
-    private void one(int i, Query.Options options) {
-        if (engine.search(BenchNode.COLLECTION, new Query(query(i), options)).size() == 0) throw new BenchFailed("a search returned no hits");
+    private void search(int i, Query.Options options) {
+        if (engine.search(BenchNode.COLLECTION, new Query(query(i), options)).size() == 0) throw new BenchFailedException("a search returned no hits");
     }
 
     /**
@@ -50,30 +50,30 @@ final class QueryLoad implements AutoCloseable {
      *
      * @param millis receives the latency of each query
      */
-    double oneByOne(Samples millis) {
-        return oneByOne(millis, OPTIONS);
+    double runSequentially(Samples millis) {
+        return runSequentially(millis, OPTIONS);
     }
 
-    double oneByOne(Samples millis, Query.Options options) {
+    double runSequentially(Samples millis, Query.Options options) {
         return QUERIES / seconds(() -> {
             for (int i = 0; i < QUERIES; i++) {
                 int number = i;
-                millis.add(1e3 * seconds(() -> one(number, options)));
+                millis.add(1e3 * seconds(() -> search(number, options)));
             }
         });
     }
 
     /** Runs one sequential client per core and returns the total queries per second. */
-    double together() {
+    double runConcurrently() {
         return clientCount * QUERIES / seconds(() -> {
             List<? extends Future<?>> running = IntStream.range(0, clientCount)
-                    .mapToObj(client -> clients.submit(() -> IntStream.range(0, QUERIES).forEach(i -> one(client * QUERIES + i)))).toList();
+                    .mapToObj(client -> clients.submit(() -> IntStream.range(0, QUERIES).forEach(i -> search(client * QUERIES + i)))).toList();
             for (Future<?> client : running) await(client);
         });
     }
 
     /** Runs the queries in batches and returns the queries per second. */
-    double batches() {
+    double runInBatches() {
         int count = Math.max(1, QUERIES / BATCH);
         return count * BATCH / seconds(() -> IntStream.range(0, count).forEach(this::batch));
     }
@@ -92,9 +92,9 @@ final class QueryLoad implements AutoCloseable {
     }
 
     static double seconds(Runnable work) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         work.run();
-        return (System.nanoTime() - began) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
     @Override
@@ -106,17 +106,17 @@ final class QueryLoad implements AutoCloseable {
         var batch = new float[BATCH][];
         for (int i = 0; i < BATCH; i++) batch[i] = query(number * BATCH + i);
         List<Hits> hits = engine.batchSearch(BenchNode.COLLECTION, Vectors.of(batch), OPTIONS);
-        if (hits.size() != BATCH) throw new BenchFailed("a batch returned " + hits.size() + " results");
+        if (hits.size() != BATCH) throw new BenchFailedException("a batch returned " + hits.size() + " results");
     }
 
     private static void await(Future<?> client) {
         try {
             client.get();
         } catch (ExecutionException failed) {
-            throw new BenchFailed("a search failed: " + failed.getCause(), failed);
+            throw new BenchFailedException("a search failed: " + failed.getCause(), failed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new BenchFailed("interrupted", interrupted);
+            throw new BenchFailedException("interrupted", interrupted);
         }
     }
 }

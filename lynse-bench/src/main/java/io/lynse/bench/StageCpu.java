@@ -10,23 +10,23 @@ record StageCpu(Map<Stage, Long> nanos, long processNanos) {
     enum Stage {
         LOG("lynse-log"),
         APPLY("lynse-apply"),
-        FOLD("lynse-fold"),
+        FLUSH("lynse-fold"),
         MERGE("Lucene Merge"),
         /** Publishes the result of a merge. */
-        MERGED("lynse-index"),
+        MERGE_PUBLISH("lynse-index"),
         COMPILER("C1 Compiler", "C2 Compiler"),
         COLLECTOR("G1 ", "GC Thread", "VM Thread"),
         BENCHMARK(ThreadCpu.SAMPLER);
 
-        private final String[] threads;
+        private final String[] threadPrefixes;
 
-        Stage(String... threads) {
-            this.threads = threads;
+        Stage(String... threadPrefixes) {
+            this.threadPrefixes = threadPrefixes;
         }
 
-        boolean isNamed(String thread) {
-            for (String own : threads) {
-                if (thread.startsWith(own)) return true;
+        boolean matchesThread(String thread) {
+            for (String prefix : threadPrefixes) {
+                if (thread.startsWith(prefix)) return true;
             }
             return false;
         }

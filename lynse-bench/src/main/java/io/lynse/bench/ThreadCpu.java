@@ -21,9 +21,9 @@ final class ThreadCpu implements AutoCloseable {
     private static final Path TASKS = Path.of("/proc/self/task");
     private static final OperatingSystemMXBean PROCESS = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
-    private record Seen(@Nullable Stage stage, long nanos) {}
+    private record ThreadSample(@Nullable Stage stage, long nanos) {}
 
-    private final Map<String, Seen> threads = new HashMap<>(); // by thread id
+    private final Map<String, ThreadSample> threads = new HashMap<>(); // by thread id
     private final Thread sampler = Thread.ofPlatform().daemon().name(SAMPLER).unstarted(this::run);
     private volatile boolean stopped;
 
@@ -35,17 +35,17 @@ final class ThreadCpu implements AutoCloseable {
 
     /** Returns the CPU time spent since the process started. */
     synchronized StageCpu read() {
-        look();
+        sampleThreads();
         var nanos = new EnumMap<Stage, Long>(Stage.class);
-        for (Seen seen : threads.values()) {
-            if (seen.stage != null) nanos.merge(seen.stage, seen.nanos, Long::sum);
+        for (ThreadSample lastSample : threads.values()) {
+            if (lastSample.stage != null) nanos.merge(lastSample.stage, lastSample.nanos, Long::sum);
         }
         return new StageCpu(nanos, PROCESS.getProcessCpuTime());
     }
 
     /** Waits until no segments are being merged. */
     void awaitMerges() {
-        while (merging()) pause();
+        while (isMerging()) sleepOneInterval();
     }
 
     @Override
@@ -54,11 +54,11 @@ final class ThreadCpu implements AutoCloseable {
         sampler.interrupt();
     }
 
-    private synchronized boolean merging() {
-        look();
-        for (String number : names(TASKS)) {
-            Seen seen = threads.get(number);
-            if (seen != null && seen.stage == Stage.MERGE) return true;
+    private synchronized boolean isMerging() {
+        sampleThreads();
+        for (String threadId : names(TASKS)) {
+            ThreadSample lastSample = threads.get(threadId);
+            if (lastSample != null && lastSample.stage == Stage.MERGE) return true;
         }
         return false;
     }
@@ -66,19 +66,19 @@ final class ThreadCpu implements AutoCloseable {
     private void run() {
         while (!stopped) {
             synchronized (this) {
-                look();
+                sampleThreads();
             }
-            pause();
+            sleepOneInterval();
         }
     }
 
-    private void look() {
-        for (String number : names(TASKS)) {
+    private void sampleThreads() {
+        for (String threadId : names(TASKS)) {
             try {
                 // Read the name every time, because a new thread starts with its parent's name.
-                Stage stage = stage(Files.readString(TASKS.resolve(number + "/comm")));
-                String times = Files.readString(TASKS.resolve(number + "/schedstat"));
-                threads.put(number, new Seen(stage, Long.parseLong(times.substring(0, times.indexOf(' ')))));
+                Stage stage = stage(Files.readString(TASKS.resolve(threadId + "/comm")));
+                String times = Files.readString(TASKS.resolve(threadId + "/schedstat"));
+                threads.put(threadId, new ThreadSample(stage, Long.parseLong(times.substring(0, times.indexOf(' ')))));
             } catch (IOException ended) {
                 // The thread exited after the listing. Its previous sample is kept.
             }
@@ -87,17 +87,17 @@ final class ThreadCpu implements AutoCloseable {
 
     private static @Nullable Stage stage(String thread) {
         for (Stage stage : Stage.values()) {
-            if (stage.isNamed(thread)) return stage;
+            if (stage.matchesThread(thread)) return stage;
         }
         return null;
     }
 
-    private static String[] names(Path folder) {
-        String[] names = new File(folder.toString()).list();
+    private static String[] names(Path directory) {
+        String[] names = new File(directory.toString()).list();
         return names == null ? new String[0] : names;
     }
 
-    private void pause() {
+    private void sleepOneInterval() {
         try {
             Thread.sleep(SAMPLE_MILLIS);
         } catch (InterruptedException _) {

@@ -21,18 +21,18 @@ class BenchFigureTest {
     void everyKeyIsDocumented() throws IOException {
         String document = Files.readString(Path.of("../docs/benchmarks.md"));
 
-        for (BenchFigure figure : BenchFigure.values()) assertThat(document).contains("| `" + figure.key() + "` |");
+        for (BenchFigure metric : BenchFigure.values()) assertThat(document).contains("| `" + metric.key() + "` |");
     }
 
     @Test
     void theJsonObjectAlwaysHasEveryKeyInOrder() {
-        var figures = new Figures();
-        figures.put(BenchFigure.ROWS, 5_000);
-        figures.put(BenchFigure.FLAT_P50_MS, 0.12349);
+        var results = new BenchResults();
+        results.put(BenchFigure.ROWS, 5_000);
+        results.put(BenchFigure.FLAT_P50_MS, 0.12349);
 
-        JsonNode json = JsonMapper.shared().readTree(figures.toJson());
+        JsonNode json = JsonMapper.shared().readTree(results.toJson());
         var keys = new ArrayList<>(List.of("benchmark", "jdk", "heap_max_mb"));
-        for (BenchFigure figure : BenchFigure.values()) keys.add(figure.key());
+        for (BenchFigure metric : BenchFigure.values()) keys.add(metric.key());
         assertThat(json.propertyNames()).containsExactlyElementsOf(keys);
         assertThat(json.get("benchmark").asString()).isEqualTo("engine");
         assertThat(json.get("rows").asInt()).isEqualTo(5_000);
@@ -41,12 +41,12 @@ class BenchFigureTest {
     }
 
     @Test
-    void theTableShowsWhatWasMeasuredAndSaysWhatWasNot() {
-        var figures = new Figures();
-        figures.put(BenchFigure.INGEST_ROWS_PER_S, 123_456.7);
+    void tableShowsMeasuredValuesAndMarksEmptySections() {
+        var results = new BenchResults();
+        results.put(BenchFigure.INGEST_ROWS_PER_S, 123_456.7);
 
         var out = new ByteArrayOutputStream();
-        figures.print(new PrintStream(out, true, StandardCharsets.UTF_8));
+        results.print(new PrintStream(out, true, StandardCharsets.UTF_8));
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("123,457  rows per second, until the last acknowledgement")
                 .doesNotContain("rows per second when the JVM is cold")
@@ -54,7 +54,7 @@ class BenchFigureTest {
     }
 
     @Test
-    void aFigureIsNotReadBeforeItIsMeasured() {
-        assertThatThrownBy(() -> new Figures().get(BenchFigure.ROWS)).hasMessageContaining("not measured yet");
+    void readingUnmeasuredMetricThrows() {
+        assertThatThrownBy(() -> new BenchResults().get(BenchFigure.ROWS)).hasMessageContaining("not measured yet");
     }
 }

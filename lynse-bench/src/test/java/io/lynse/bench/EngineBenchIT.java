@@ -29,41 +29,41 @@ class EngineBenchIT {
     private static final int ROWS = 1_500;
     private static final int QUERIES = 40;
     private static final int DIMENSION = 16;
-    private static final int TRUTH = 100;
+    private static final int GROUND_TRUTH_K = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void writeData() throws IOException {
         var random = new Random(7);
         float[][] rows = vectors(random, ROWS);
         float[][] queries = vectors(random, QUERIES);
-        Files.write(folder.resolve("base.f16"), halves(rows));
-        Files.write(folder.resolve("queries.f16"), halves(queries));
+        Files.write(directory.resolve("base.f16"), toFloat16(rows));
+        Files.write(directory.resolve("queries.f16"), toFloat16(queries));
         lines("base.meta.jsonl.gz", ROWS);
         lines("queries.meta.jsonl.gz", QUERIES);
-        var truth = ByteBuffer.allocate(QUERIES * TRUTH * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        var truth = ByteBuffer.allocate(QUERIES * GROUND_TRUTH_K * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (float[] query : queries) {
-            IntStream.range(0, ROWS).boxed().sorted(Comparator.comparingDouble(row -> -product(query, rows[row]))).limit(TRUTH).forEach(truth::putInt);
+            IntStream.range(0, ROWS).boxed().sorted(Comparator.comparingDouble(row -> -product(query, rows[row]))).limit(GROUND_TRUTH_K).forEach(truth::putInt);
         }
-        Files.write(folder.resolve("queries.gt100.i32"), truth.array());
+        Files.write(directory.resolve("queries.gt100.i32"), truth.array());
     }
 
     @Test
     void measuresEverythingAndLeavesNothingBehind() throws IOException {
-        Path scratch = folder.resolve("scratch");
-        List<String> said = run(0, "engine", "--data", folder.toString(), "--scratch", scratch.toString(), "--rounds", "1");
+        Path scratch = directory.resolve("scratch");
+        List<String> output = run(0, "engine", "--data", directory.toString(), "--scratch", scratch.toString(), "--rounds", "1");
 
-        assertThat(said).anyMatch(line -> line.endsWith("rows per second, until the last acknowledgement"));
-        JsonNode json = JsonMapper.shared().readTree(said.getLast());
+        assertThat(output).anyMatch(line -> line.endsWith("rows per second, until the last acknowledgement"));
+        JsonNode json = JsonMapper.shared().readTree(output.getLast());
         assertThat(json.get("rows").asInt()).isEqualTo(ROWS);
         assertThat(json.get("dimension").asInt()).isEqualTo(DIMENSION);
         assertThat(json.get("element_bytes").asInt()).isEqualTo(Float.BYTES);
         assertThat(json.get("flat_recall_at_10").asDouble()).isEqualTo(1.0);
-        for (BenchFigure figure : BenchFigure.values()) {
-            boolean asked = figure != BenchFigure.WARM_UP_S && figure != BenchFigure.WARM_UP_CPU_S;
-            assertThat(json.get(figure.key()).isNumber()).as(figure.key()).isEqualTo(asked);
+        for (BenchFigure metric : BenchFigure.values()) {
+            boolean measured = metric != BenchFigure.WARM_UP_S && metric != BenchFigure.WARM_UP_CPU_S;
+            assertThat(json.get(metric.key()).isNumber()).as(metric.key()).isEqualTo(measured);
         }
         for (BenchFigure positive : List.of(BenchFigure.INGEST_ROWS_PER_CPU_S, BenchFigure.CPU_US_PER_ROW_LOG, BenchFigure.CPU_US_PER_ROW_APPLY, BenchFigure.FLAT_QPS,
                 BenchFigure.LUCENE_FLAT_QPS, BenchFigure.HNSW_QPS, BenchFigure.HNSW_RECALL_AT_10, BenchFigure.MEMORY_READ_GB_S, BenchFigure.UPSERT_ROWS_PER_S, BenchFigure.DELETE_ROWS_PER_S, BenchFigure.DISK_BYTES_PER_ROW)) {
@@ -75,11 +75,11 @@ class EngineBenchIT {
     }
 
     @Test
-    void printsTheObjectAloneAndStoresHalvesWhenAsked() throws IOException {
-        List<String> said = run(
-                0, "engine", "--data", folder.toString(), "--scratch", folder.resolve("scratch").toString(), "--rounds", "1", "--float16", "--json");
+    void supportsJsonOnlyOutputAndFloat16() throws IOException {
+        List<String> output = run(
+                0, "engine", "--data", directory.toString(), "--scratch", directory.resolve("scratch").toString(), "--rounds", "1", "--float16", "--json");
 
-        assertThat(said).singleElement().satisfies(line -> {
+        assertThat(output).singleElement().satisfies(line -> {
             JsonNode json = JsonMapper.shared().readTree(line);
             assertThat(json.get("benchmark").asString()).isEqualTo("engine");
             assertThat(json.get("element_bytes").asInt()).isEqualTo(Short.BYTES);
@@ -89,13 +89,13 @@ class EngineBenchIT {
 
     @Test
     void missingDataIsOneLineAndExitCode1() throws IOException {
-        Files.delete(folder.resolve("base.f16"));
+        Files.delete(directory.resolve("base.f16"));
 
-        assertThat(run(1, "engine", "--data", folder.toString())).isEmpty();
+        assertThat(run(1, "engine", "--data", directory.toString())).isEmpty();
     }
 
     @Test
-    void noRoundIsWrongUse() throws IOException {
+    void zeroRoundsOrNoSubcommandIsAUsageError() throws IOException {
         assertThat(run(2, "engine", "--rounds", "0")).isEmpty();
         assertThat(run(2)).isEmpty();
     }
@@ -127,7 +127,7 @@ class EngineBenchIT {
         return sum;
     }
 
-    private static byte[] halves(float[][] vectors) {
+    private static byte[] toFloat16(float[][] vectors) {
         var bytes = ByteBuffer.allocate(vectors.length * DIMENSION * Short.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (float[] vector : vectors) {
             for (float element : vector) bytes.putShort(Float.floatToFloat16(element));
@@ -136,7 +136,7 @@ class EngineBenchIT {
     }
 
     private void lines(String file, int count) throws IOException {
-        try (var out = new GZIPOutputStream(Files.newOutputStream(folder.resolve(file)))) {
+        try (var out = new GZIPOutputStream(Files.newOutputStream(directory.resolve(file)))) {
             for (int i = 0; i < count; i++) out.write(("{\"id\": " + i + ", \"name\": \"row-" + i + "\"}\n").getBytes(StandardCharsets.UTF_8));
         }
     }

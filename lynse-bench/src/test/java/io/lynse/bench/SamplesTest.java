@@ -19,7 +19,7 @@ class SamplesTest {
     }
 
     @Test
-    void ofOneValueEveryPercentileIsThatValue() {
+    void singleValueIsEveryPercentile() {
         var samples = new Samples();
         samples.add(7);
 
@@ -28,7 +28,7 @@ class SamplesTest {
     }
 
     @Test
-    void ofNothingThereIsNoMedian() {
+    void medianOfNoSamplesThrows() {
         assertThatThrownBy(() -> new Samples().median()).hasMessageContaining("nothing was measured");
     }
 }

@@ -17,7 +17,7 @@ class ThreadCpuIT {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
 
     @Test
-    void keepsWhatAThreadUsedThatHasEnded() throws Exception {
+    void keepsCpuTimeOfExitedThread() throws Exception {
         assumeThat(Path.of("/proc/self/schedstat")).as("per-thread CPU statistics").exists();
         try (var cpu = ThreadCpu.start()) {
             StageCpu before = cpu.read();
@@ -26,12 +26,12 @@ class ThreadCpuIT {
                 work();
                 await(mayEnd);
             });
-            Awaitility.await().atMost(TIMEOUT).until(() -> cpu.read().since(before).of(Stage.FOLD) >= WORK_NANOS);
+            Awaitility.await().atMost(TIMEOUT).until(() -> cpu.read().since(before).of(Stage.FLUSH) >= WORK_NANOS);
             mayEnd.countDown();
             worker.join();
 
             StageCpu spent = cpu.read().since(before);
-            assertThat(spent.of(Stage.FOLD)).isGreaterThanOrEqualTo(WORK_NANOS);
+            assertThat(spent.of(Stage.FLUSH)).isGreaterThanOrEqualTo(WORK_NANOS);
             assertThat(spent.processNanos()).isGreaterThanOrEqualTo(WORK_NANOS);
         }
     }
@@ -41,12 +41,12 @@ class ThreadCpuIT {
         assumeThat(Path.of("/proc/self/schedstat")).as("per-thread CPU statistics").exists();
         try (var cpu = ThreadCpu.start()) {
             var mayEnd = new CountDownLatch(1);
-            var begun = new CountDownLatch(1);
+            var started = new CountDownLatch(1);
             Thread merge = Thread.ofPlatform().name("Lucene Merge Thread #0").start(() -> {
-                begun.countDown();
+                started.countDown();
                 await(mayEnd);
             });
-            begun.await(); // the thread name is now visible in /proc
+            started.await(); // the thread name is now visible in /proc
             Thread waiting = Thread.ofPlatform().start(cpu::awaitMerges);
             Awaitility.await().atMost(TIMEOUT).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
             assertThat(merge.isAlive()).isTrue();

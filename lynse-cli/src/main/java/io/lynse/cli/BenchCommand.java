@@ -18,6 +18,6 @@ final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new CommandFailed("run bin/lynse bench " + String.join(" ", arguments).strip() + ", which runs the benchmark jar");
+        throw new CommandFailedException("run bin/lynse bench " + String.join(" ", arguments).strip() + ", which runs the benchmark jar");
     }
 }

@@ -21,9 +21,9 @@ import picocli.CommandLine.Spec;
 final class ClusterCommand implements Runnable {
 
     /** Allows time for a new metadata owner to receive all metadata before it can vote. */
-    private static final Duration CALL_MAX = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
     /** Allows time for an index build. */
-    private static final Duration ADOPTION_CALL_MAX = Duration.ofMinutes(10);
+    private static final Duration ADOPTION_CALL_TIMEOUT = Duration.ofMinutes(10);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -101,29 +101,29 @@ final class ClusterCommand implements Runnable {
     int forcePromote(
             @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
             @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the member to promote") String to,
-            @Option(names = "--accept-data-loss", description = "perform the promotion, even if acknowledged writes are lost") boolean accepted) {
-        return post("force-promote", Map.of("group", group, "to", to, "accept_data_loss", accepted));
+            @Option(names = "--accept-data-loss", description = "perform the promotion, even if acknowledged writes are lost") boolean acceptDataLoss) {
+        return post("force-promote", Map.of("group", group, "to", to, "accept_data_loss", acceptDataLoss));
     }
 
     @Command(name = "adopt", description = "Copies the collections of a standalone node into the cluster. If it is interrupted, run it again to resume.")
     int adopt(
             @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the source node, which is not modified") URI node,
             @Option(names = "--node-key", paramLabel = "KEY", description = "the source node's API key, if required") @Nullable String nodeKey) {
-        try (var from = new LynseClient(node, nodeKey, ADOPTION_CALL_MAX); var to = new LynseClient(url, apiKey, ADOPTION_CALL_MAX)) {
+        try (var from = new LynseClient(node, nodeKey, ADOPTION_CALL_TIMEOUT); var to = new LynseClient(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
             PrintWriter out = spec.commandLine().getOut();
-            new Adoption(from, to, one -> {
+            new Adoption(from, to, result -> {
                 out.printf("%s/%s: %,d rows copied, %,d already present, %,d deleted rows skipped%n",
-                        one.collection().database(), one.collection().collection(), one.copied(), one.there(), one.deleted());
+                        result.collection().database(), result.collection().collection(), result.copied(), result.existing(), result.deleted());
                 out.flush();
             }).run();
             return 0;
         }
     }
 
-    private int post(String verb, Map<String, Object> body) {
-        try (var client = new LynseClient(url, apiKey, CALL_MAX)) {
+    private int post(String command, Map<String, Object> body) {
+        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
             PrintWriter out = spec.commandLine().getOut();
-            out.println(client.operate(verb, body));
+            out.println(client.runOperatorCommand(command, body));
             out.flush();
             return 0;
         }

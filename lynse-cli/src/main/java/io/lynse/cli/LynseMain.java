@@ -2,7 +2,7 @@ package io.lynse.cli;
 
 import io.lynse.cli.client.HttpFailure;
 import io.lynse.cli.client.LynseUnreachable;
-import io.lynse.cli.dataset.DataFolderException;
+import io.lynse.cli.dataset.DatasetException;
 import io.lynse.cli.demo.DemoCommand;
 import io.lynse.model.ProductVersion;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "lynse",
         description = "A distributed vector database compatible with LynseDB's HTTP API.",
-        subcommands = {ServeCommand.class, DemoCommand.class, StatusCommand.class, ClusterCommand.class, BenchCommand.class, HelpCommand.class},
+        subcommands = {ServeHelpCommand.class, DemoCommand.class, StatusCommand.class, ClusterCommand.class, BenchCommand.class, HelpCommand.class},
         footer = {"", "LYNSE_JAVA_OPTS adds JVM options, for example LYNSE_JAVA_OPTS=-Xmx2g."})
 public final class LynseMain implements Runnable {
 
@@ -40,7 +40,7 @@ public final class LynseMain implements Runnable {
     static CommandLine commandLine() {
         var line = new CommandLine(new LynseMain());
         line.getCommandSpec().version(ProductVersion.line());
-        return line.setExecutionExceptionHandler(LynseMain::explain).setUsageHelpWidth(110);
+        return line.setExecutionExceptionHandler(LynseMain::handleFailure).setUsageHelpWidth(110);
     }
 
     @Override
@@ -50,12 +50,12 @@ public final class LynseMain implements Runnable {
     }
 
     // Errors that the user can fix are printed without a stack trace. Any other exception is a bug and keeps its stack trace.
-    private static int explain(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+    private static int handleFailure(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
         switch (failure) {
-            case CommandFailed told -> command.getErr().println("lynse: " + told.getMessage());
-            case HttpFailure told -> command.getErr().println("lynse: " + told.getMessage());
-            case LynseUnreachable told -> command.getErr().println("lynse: " + told.getMessage());
-            case DataFolderException told -> command.getErr().println("lynse: " + told.getMessage());
+            case CommandFailedException error -> command.getErr().println("lynse: " + error.getMessage());
+            case HttpFailure error -> command.getErr().println("lynse: " + error.getMessage());
+            case LynseUnreachable error -> command.getErr().println("lynse: " + error.getMessage());
+            case DatasetException error -> command.getErr().println("lynse: " + error.getMessage());
             default -> throw failure;
         }
         return CommandLine.ExitCode.SOFTWARE;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "status", description = "Shows the shard groups, their members and the collections of a cluster.")
 final class StatusCommand implements Callable<Integer> {
 
-    private static final Duration CALL_MAX = Duration.ofSeconds(15);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -32,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = new LynseClient(url, apiKey, CALL_MAX)) {
+        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
             PrintWriter out = out();
             ClusterSummary.lines(client.clusterInfo()).forEach(out::println);
             out.flush();

@@ -3,8 +3,8 @@ package io.lynse.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.cli.demo.StubCoordinator;
-import io.lynse.cli.demo.StubCoordinator.Answer;
-import io.lynse.cli.demo.StubCoordinator.Asked;
+import io.lynse.cli.demo.StubCoordinator.Response;
+import io.lynse.cli.demo.StubCoordinator.Request;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,47 +36,47 @@ class ClusterCommandIT {
     }
 
     @Test
-    void ownersAreChangedByOneCall() {
-        coordinator.on("/cluster/change-owners", _ -> Answer.ok("{\"owners\":[\"http://a:1\"]}"));
+    void changeOwnersSendsOneRequest() {
+        coordinator.on("/cluster/change-owners", _ -> Response.ok("{\"owners\":[\"http://a:1\"]}"));
         assertThat(run("change-owners", "http://a:1", "http://b:1", "http://c:1", "--api-key", "k")).isZero();
         assertThat(out.toString()).contains("http://a:1");
-        assertThat(coordinator.asked()).hasSize(1).first().satisfies(asked -> {
-            assertThat(asked.method()).isEqualTo("POST");
-            assertThat(asked.headers()).containsEntry("Authorization", "Bearer k");
-            assertThat(JsonMapper.shared().readTree(asked.text()).at("/owners/2").asString()).isEqualTo("http://c:1");
+        assertThat(coordinator.requests()).hasSize(1).first().satisfies(request -> {
+            assertThat(request.method()).isEqualTo("POST");
+            assertThat(request.headers()).containsEntry("Authorization", "Bearer k");
+            assertThat(JsonMapper.shared().readTree(request.text()).at("/owners/2").asString()).isEqualTo("http://c:1");
         });
     }
 
     @Test
-    void aGroupIsAddedByOneCall() {
-        coordinator.on("/cluster/add-group", _ -> Answer.ok("{}"));
+    void addGroupSendsOneRequest() {
+        coordinator.on("/cluster/add-group", _ -> Response.ok("{}"));
         assertThat(run("add-group", "sg9", "http://a:1", "http://b:1", "http://c:1")).isZero();
         assertThat(run("add-group", "sg9", "http://a:1")).isZero();
-        var bodies = coordinator.asked().stream().map(asked -> JsonMapper.shared().readTree(asked.text())).toList();
+        var bodies = coordinator.requests().stream().map(request -> JsonMapper.shared().readTree(request.text())).toList();
         assertThat(bodies.getFirst()).isEqualTo(JsonMapper.shared().readTree("{\"name\":\"sg9\",\"primary\":\"http://a:1\",\"replicas\":[\"http://b:1\",\"http://c:1\"]}"));
         assertThat(bodies.getLast().at("/replicas").size()).isZero();
     }
 
     @Test
-    void aMinimumIsSetByOneCall() {
-        coordinator.on("/cluster/set-min-active-members", _ -> Answer.ok("{}"));
+    void setMinActiveMembersSendsOneRequest() {
+        coordinator.on("/cluster/set-min-active-members", _ -> Response.ok("{}"));
         assertThat(run("set-min-active-members", "2")).isZero();
         assertThat(run("set-min-active-members", "two")).isEqualTo(2);
-        assertThat(coordinator.asked()).singleElement().satisfies(asked ->
-                assertThat(JsonMapper.shared().readTree(asked.text())).isEqualTo(JsonMapper.shared().readTree("{\"min_active_members\":2}")));
+        assertThat(coordinator.requests()).singleElement().satisfies(request ->
+                assertThat(JsonMapper.shared().readTree(request.text())).isEqualTo(JsonMapper.shared().readTree("{\"min_active_members\":2}")));
     }
 
     @Test
-    void whatIsDoneToAGroupIsOneCallEach() {
-        for (String verb : List.of("switchover", "add-replica", "remove-replica", "mark-stale", "rebuild", "move", "force-promote")) coordinator.on("/cluster/" + verb, _ -> Answer.ok("{}"));
+    void eachGroupCommandSendsOneRequest() {
+        for (String command : List.of("switchover", "add-replica", "remove-replica", "mark-stale", "rebuild", "move", "force-promote")) coordinator.on("/cluster/" + command, _ -> Response.ok("{}"));
         assertThat(run("switchover", "sg0")).isZero();
         assertThat(run("switchover", "sg0", "--to", "http://b:1")).isZero();
-        for (String verb : List.of("add-replica", "remove-replica", "mark-stale", "rebuild")) assertThat(run(verb, "sg0", "http://b:1")).isZero();
+        for (String command : List.of("add-replica", "remove-replica", "mark-stale", "rebuild")) assertThat(run(command, "sg0", "http://b:1")).isZero();
         assertThat(run("move", "sg0", "http://b:1", "http://c:1")).isZero();
         assertThat(run("force-promote", "sg0", "http://b:1")).isZero();
         assertThat(run("force-promote", "sg0", "http://b:1", "--accept-data-loss")).isZero();
         var replica = "{\"group\":\"sg0\",\"uri\":\"http://b:1\"}";
-        assertThat(coordinator.asked().stream().map(asked -> JsonMapper.shared().readTree(asked.text())).toList()).isEqualTo(Stream.of(
+        assertThat(coordinator.requests().stream().map(request -> JsonMapper.shared().readTree(request.text())).toList()).isEqualTo(Stream.of(
                 "{\"group\":\"sg0\"}", "{\"group\":\"sg0\",\"to\":\"http://b:1\"}", replica, replica, replica, replica, "{\"group\":\"sg0\",\"from\":\"http://b:1\",\"to\":\"http://c:1\"}",
                 "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":false}", "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":true}")
                 .map(JsonMapper.shared()::readTree).toList());
@@ -84,45 +84,45 @@ class ClusterCommandIT {
 
     /** {@code /add} is retried only if the response shows that nothing was written. The other requests are idempotent, so they are also retried after a 504. */
     @Test
-    void anAdoptionGoesOnWhereTheClusterStoodStillForAMoment() throws IOException {
+    void adoptRetriesOnlyWhenItIsSafe() throws IOException {
         try (var node = new StubCoordinator()) {
-            node.on("/list_databases", _ -> Answer.ok("{\"databases\":[\"db\"]}"))
-                    .on("/show_collections", _ -> Answer.ok("{\"collections\":[\"c\"]}"))
-                    .on("/get_collection_config", _ -> Answer.ok("{\"config\":{\"dim\":1}}"))
-                    .on("/list_deleted_ids", _ -> Answer.ok("{\"ids\":[]}"))
-                    .on("/query", _ -> Answer.ok("{\"result\":[7]}"))
-                    .on("/read_by_only_id", _ -> Answer.ok("{\"item\":[[[1]],[7],[{}]]}"))
-                    .on("/index_mode", _ -> Answer.ok("{\"index_mode\":\"FLAT-L2\"}"));
-            coordinator.on("/query", _ -> Answer.ok("{\"result\":[]}")).on("/index_mode", _ -> Answer.ok("{\"index_mode\":\"FLAT-IP\"}"));
+            node.on("/list_databases", _ -> Response.ok("{\"databases\":[\"db\"]}"))
+                    .on("/show_collections", _ -> Response.ok("{\"collections\":[\"c\"]}"))
+                    .on("/get_collection_config", _ -> Response.ok("{\"config\":{\"dim\":1}}"))
+                    .on("/list_deleted_ids", _ -> Response.ok("{\"ids\":[]}"))
+                    .on("/query", _ -> Response.ok("{\"result\":[7]}"))
+                    .on("/read_by_only_id", _ -> Response.ok("{\"item\":[[[1]],[7],[{}]]}"))
+                    .on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-L2\"}"));
+            coordinator.on("/query", _ -> Response.ok("{\"result\":[]}")).on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-IP\"}"));
             List<String> changes = List.of("/create_database", "/required_collection", "/add", "/build_index");
-            for (String change : changes) coordinator.on(change, refusedOnce(change.equals("/add") ? 503 : 504));
+            for (String change : changes) coordinator.on(change, failOnce(change.equals("/add") ? 503 : 504));
             assertThat(run("adopt", node.uri().toString())).as("%s", err).isZero();
-            assertThat(coordinator.asked().stream().map(Asked::path).filter(changes::contains).toList())
+            assertThat(coordinator.requests().stream().map(Request::path).filter(changes::contains).toList())
                     .isEqualTo(changes.stream().flatMap(change -> Stream.of(change, change)).toList());
 
-            coordinator.on("/add", refusedOnce(504));
+            coordinator.on("/add", failOnce(504));
             assertThat(run("adopt", node.uri().toString())).isEqualTo(1);
         }
     }
 
-    private static Function<Asked, Answer> refusedOnce(int status) {
-        var refused = new AtomicBoolean();
-        return _ -> refused.getAndSet(true) ? Answer.ok("{}") : Answer.error(status, "{\"error\":\"not now\"}");
+    private static Function<Request, Response> failOnce(int status) {
+        var failed = new AtomicBoolean();
+        return _ -> failed.getAndSet(true) ? Response.ok("{}") : Response.error(status, "{\"error\":\"not now\"}");
     }
 
     @Test
-    void aRefusalIsOneLineAndExitCode1() {
-        coordinator.on("/cluster/change-owners", _ -> Answer.error(400, "{\"error\":\"two metadata owners are not supported\"}"));
+    void rejectionPrintsOneLineAndExitsWith1() {
+        coordinator.on("/cluster/change-owners", _ -> Response.error(400, "{\"error\":\"two metadata owners are not supported\"}"));
         assertThat(run("change-owners", "http://a:1", "http://b:1")).isEqualTo(1);
         assertThat(err.toString()).contains("two metadata owners are not supported").doesNotContain("\tat ");
     }
 
     @Test
-    void withoutAVerbItIsWrongUse() {
+    void missingSubcommandIsAUsageError() {
         assertThat(run()).isEqualTo(2);
         assertThat(err.toString()).contains("no subcommand given", "change-owners");
         assertThat(run("change-owners")).isEqualTo(2);
-        assertThat(coordinator.asked()).isEmpty();
+        assertThat(coordinator.requests()).isEmpty();
     }
 
     private int run(String... arguments) {

@@ -44,32 +44,32 @@ class LynseMainTest {
         "status --url         | Missing required parameter for option '--url'",
         "demo extra           | Unmatched argument at index 1: 'extra'",
     })
-    void wrongUseIsExitCode2AndSaysWhat(String arguments, String said) {
+    void usageErrorExitsWith2AndNamesTheProblem(String arguments, String expected) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
-        assertThat(err.toString()).contains(said);
+        assertThat(err.toString()).contains(expected);
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void noCommandIsWrongUse() {
+    void missingCommandIsAUsageError() {
         assertThat(run()).isEqualTo(2);
         assertThat(err.toString()).contains("no command given", "demo");
     }
 
     @Test
-    void serveSaysHowANodeIsStarted() {
+    void servePointsToTheLauncher() {
         assertThat(run("serve", "--port", "7638")).isEqualTo(1);
         assertThat(err.toString()).contains("bin/lynse serve --port 7638").doesNotContain("\tat ");
     }
 
     @Test
-    void benchSaysHowItIsStarted() {
+    void benchPointsToTheLauncher() {
         assertThat(run("bench", "engine", "--json")).isEqualTo(1);
         assertThat(err.toString()).contains("bin/lynse bench engine --json").doesNotContain("\tat ");
     }
 
     @Test
-    void aClusterIsSummedUpGroupByGroup() {
+    void summarizesClusterByGroup() {
         String info = """
                 {"meta_epoch": 12, "bucket_count": 4096, "collections": {"demo/packages": {"dim": 384, "index_mode": "FLAT-IP"}},
                  "shard_groups": [{"name": "sg0", "primary": "http://a:1", "primary_epoch": 3, "replicas": [{"uri": "http://b:2", "state": "stale"}],

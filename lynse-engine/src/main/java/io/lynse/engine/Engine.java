@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.flush.FoldObserver;
-import io.lynse.engine.index.hnsw.GraphTally;
-import io.lynse.engine.index.hnsw.IndexFigures;
+import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
+import io.lynse.engine.index.hnsw.IndexStats;
 import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.search.ScanCost;
-import io.lynse.engine.search.SegmentCopies;
+import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
@@ -25,15 +25,15 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
-import io.lynse.storage.NodeCopy;
+import io.lynse.storage.LocalReplica;
 import io.lynse.storage.StorageSettings;
 import io.lynse.storage.Store;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
-import io.lynse.storage.dedup.WriteMemory;
-import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.dedup.DeduplicationTable;
+import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.disk.DiskSpace;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogSettings;
@@ -55,24 +55,24 @@ public final class Engine implements AutoCloseable {
 
     private final EngineResources resources;
     private final boolean ownsResources;
-    private final NodeCopy copy;
+    private final LocalReplica replica;
     private final EngineHealth health;
 
-    private Engine(EngineSettings settings, StorageSettings storage, FoldObserver observer, EngineResources resources, boolean ownsResources) {
+    private Engine(EngineSettings settings, StorageSettings storage, FlushObserver observer, EngineResources resources, boolean ownsResources) {
         this.resources = resources;
         this.ownsResources = ownsResources;
-        copy = NodeCopy.open(storage, new VectorFormat(settings, resources, observer), resources.storage);
-        health = new EngineHealth(copy, resources);
+        replica = LocalReplica.open(storage, new VectorFormat(settings, resources, observer), resources.storage);
+        health = new EngineHealth(replica, resources);
     }
 
     /**
      * Opens a data directory and recovers it to its last committed entry, according to its stored {@link CommitRule}.
      *
      * @return the engine. It is {@linkplain #quarantine quarantined} if the log or the catalog is corrupt. A corrupt collection only makes that collection unavailable.
-     * @throws EngineOpenException if the directory is in use, belongs to another program, is not readable and writable, or was written by a newer version
+     * @throws StorageOpenException if the directory is in use, belongs to another program, is not readable and writable, or was written by a newer version
      */
     public static Engine open(EngineSettings settings) {
-        return open(settings, FoldObserver.NONE);
+        return open(settings, FlushObserver.NONE);
     }
 
     /**
@@ -81,20 +81,20 @@ public final class Engine implements AutoCloseable {
      */
     public static Engine open(EngineSettings settings, EngineResources resources) {
         StorageSettings storage = settings.storage(LogSettings.DEFAULT, DiskSpace.of(settings.directory()));
-        return new Engine(settings, storage, FoldObserver.NONE, resources, false);
+        return new Engine(settings, storage, FlushObserver.NONE, resources, false);
     }
 
     /** @param observer lets a test pause flushes */
-    static Engine open(EngineSettings settings, FoldObserver observer) {
+    static Engine open(EngineSettings settings, FlushObserver observer) {
         return open(settings, LogSettings.DEFAULT, observer);
     }
 
-    static Engine open(EngineSettings settings, LogSettings logSettings, FoldObserver observer) {
+    static Engine open(EngineSettings settings, LogSettings logSettings, FlushObserver observer) {
         return open(settings, logSettings, observer, DiskSpace.of(settings.directory()));
     }
 
     /** @param space lets a test simulate a full disk */
-    static Engine open(EngineSettings settings, LogSettings logSettings, FoldObserver observer, DiskSpace space) {
+    static Engine open(EngineSettings settings, LogSettings logSettings, FlushObserver observer, DiskSpace space) {
         var resources = new EngineResources(settings, observer);
         try {
             return new Engine(settings, settings.storage(logSettings, space), observer, resources, true);
@@ -106,11 +106,11 @@ public final class Engine implements AutoCloseable {
 
     /** Returns why this node's data is quarantined and what the operator should do, or null if it is not. In quarantine, calls that need the data fail with Unavailable. */
     public @Nullable String quarantine() {
-        return copy.quarantineReason();
+        return replica.quarantineReason();
     }
 
     private Store store() {
-        return copy.served();
+        return replica.requireStore();
     }
 
     private VectorDataset dataset() {
@@ -118,8 +118,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Returns the storage below this engine: all that replication needs. */
-    public NodeCopy storage() {
-        return copy;
+    public LocalReplica storage() {
+        return replica;
     }
 
     public EngineHealth health() {
@@ -127,11 +127,11 @@ public final class Engine implements AutoCloseable {
     }
 
     public NodeId nodeId() {
-        return copy.nodeId();
+        return replica.nodeId();
     }
 
     public Path directory() {
-        return copy.directory();
+        return replica.directory();
     }
 
     /**
@@ -145,7 +145,7 @@ public final class Engine implements AutoCloseable {
      *
      * @return a future that completes on the apply thread when the entry is applied. Dependent actions must hand off long work.
      */
-    public CompletableFuture<Applied> submit(Epoch epoch, ParsedEntry entry) {
+    public CompletableFuture<ApplyResult> submit(Epoch epoch, ParsedEntry entry) {
         Store store;
         try {
             store = store();
@@ -156,43 +156,43 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Decodes and submits an entry. See {@link #submit(Epoch, ParsedEntry)}. */
-    public CompletableFuture<Applied> submit(Epoch epoch, int type, int version, ByteBuffer payload) {
+    public CompletableFuture<ApplyResult> submit(Epoch epoch, int type, int version, ByteBuffer payload) {
         return submit(epoch, EntryDecoder.parse(type, version, payload));
     }
 
     /** Returns whether the request's write id is already known, in which case {@link #submit} would append nothing. */
-    public boolean knows(RequestId request) {
+    public boolean isDuplicate(RequestId request) {
         return store().isDuplicate(WriteId.of(ByteString.copyFrom(request.writeId())));
     }
 
     /** Returns the view of the log that replication uses. */
     public ReplicatedLog log() {
-        return copy.log();
+        return replica.log();
     }
 
     /** Returns the LSN of the last appended entry. */
     public Lsn lastLsn() {
-        return copy.lastLsn();
+        return replica.lastLsn();
     }
 
     /** Returns whether a write that may have been accepted after the given LSN would still be deduplicated if it were retried now. */
-    public boolean remembers(Lsn since) {
-        return WriteMemory.covers(since, lastLsn());
+    public boolean isWithinDeduplicationWindow(Lsn since) {
+        return DeduplicationTable.covers(since, lastLsn());
     }
 
     /** Returns the LSN of the last applied entry. */
     public Lsn appliedLsn() {
-        return copy.appliedLsn();
+        return replica.appliedLsn();
     }
 
     /** Returns the largest order stamp clock ever applied, or 0 if none. A hybrid clock must stay ahead of it. */
     public long largestStamp() {
-        return copy.largestStamp();
+        return replica.largestStamp();
     }
 
     /** Returns the largest id of an existing collection, or 0 if there is none or the node is quarantined. */
     public long largestCollectionId() {
-        Store store = copy.storeIfOpen();
+        Store store = replica.storeIfOpen();
         return store == null ? 0 : store.dataset(VectorDataset.class).catalog().collections().stream().mapToLong(info -> info.id().value()).max().orElse(0);
     }
 
@@ -206,7 +206,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound, InvalidArgument (dimension or filter), Overloaded, Unavailable (the collection has failed) or DeadlineExceeded (filter)
      */
     public Hits search(CollectionId id, Query query) {
-        return search(id, query, RequestMemory.unbounded(), unhurried());
+        return search(id, query, RequestMemory.unbounded(), distantDeadline());
     }
 
     /** @param memory charged for the result */
@@ -216,7 +216,7 @@ public final class Engine implements AutoCloseable {
 
     /** Runs a batch search without memory or time limits. */
     public List<Hits> batchSearch(CollectionId id, Vectors queries, Query.Options options) {
-        return batchSearch(id, queries, options, RequestMemory.unbounded(), unhurried());
+        return batchSearch(id, queries, options, RequestMemory.unbounded(), distantDeadline());
     }
 
     /**
@@ -235,10 +235,10 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound, Unavailable, or PayloadTooLarge if the vectors would exceed 2 GiB
      */
     public Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields) {
-        return read(id, selection, withVectors, withFields, RequestMemory.unbounded(), unhurried());
+        return read(id, selection, withVectors, withFields, RequestMemory.unbounded(), distantDeadline());
     }
 
-    private static Deadline unhurried() {
+    private static Deadline distantDeadline() {
         return Deadline.after(Duration.ofDays(1));
     }
 
@@ -291,12 +291,12 @@ public final class Engine implements AutoCloseable {
      *
      * @throws LynseException NotFound or Unavailable
      */
-    public IndexFigures indexFigures(CollectionId id) {
+    public IndexStats indexStats(CollectionId id) {
         return dataset().reads.indexFigures(id);
     }
 
     /** Returns the node's graph build counts since startup, and the progress of the running build. */
-    public GraphTally.Counts indexBuilds() {
+    public GraphBuildCounter.Counts indexBuilds() {
         return resources.graphBuilds.counts();
     }
 
@@ -318,23 +318,23 @@ public final class Engine implements AutoCloseable {
     @Override
     public void close() {
         try {
-            copy.close();
+            replica.close();
         } finally {
             if (ownsResources) resources.close();
         }
     }
 
     /** Flushes all applied rows to Lucene, without an fsync. */
-    void fold() {
-        dataset().collections.all().forEach(Collection::fold);
+    void flush() {
+        dataset().collections.all().forEach(Collection::flush);
     }
 
     /** Requests a background flush. */
-    void foldSoon(CollectionId id) {
-        dataset().collections.get(id).foldSoon();
+    void requestFlush(CollectionId id) {
+        dataset().collections.get(id).requestFlush();
     }
 
-    SegmentCopies copies() {
+    QuantizedVectorCache quantizedCache() {
         return resources.quantizedVectors;
     }
 }

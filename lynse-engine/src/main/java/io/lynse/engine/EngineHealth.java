@@ -3,12 +3,12 @@ package io.lynse.engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
-import io.lynse.storage.NodeCopy;
+import io.lynse.storage.LocalReplica;
 import io.lynse.storage.Store;
 import io.lynse.storage.disk.DiskGuard;
 import io.lynse.storage.disk.DiskLevel;
-import io.lynse.storage.integrity.Scrubbed;
-import io.lynse.storage.log.Kept;
+import io.lynse.storage.integrity.ScrubStats;
+import io.lynse.storage.log.RetainedRange;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -16,20 +16,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The health of a node, for probes, metrics and operators. See {@link Engine#health}. No method blocks, and all work in quarantine except {@link #disk} and {@link #keptLog}. */
+/** The health of a node, for probes, metrics and operators. See {@link Engine#health}. No method blocks, and all work in quarantine except {@link #disk} and {@link #retainedLog}. */
 public final class EngineHealth {
 
-    private final NodeCopy copy;
+    private final LocalReplica replica;
     private final EngineResources resources;
 
-    EngineHealth(NodeCopy copy, EngineResources resources) {
-        this.copy = copy;
+    EngineHealth(LocalReplica replica, EngineResources resources) {
+        this.replica = replica;
         this.resources = resources;
     }
 
     /** Returns why the node, or one of its collections, rejects writes until the process restarts. Returns null if there is no such failure. */
-    public @Nullable String trouble() {
-        return copy.writeFailure();
+    public @Nullable String fatalFailure() {
+        return replica.writeFailure();
     }
 
     /** Returns whether the JIT warm-up is running or waiting for idle CPU time. See {@link EngineSettings#warmUp}. */
@@ -44,24 +44,24 @@ public final class EngineHealth {
      * @throws LynseException Unavailable in quarantine
      */
     public DiskGuard disk() {
-        return copy.served().diskGuard();
+        return replica.requireStore().diskGuard();
     }
 
     /** Returns whether writes are rejected because the disk is full. */
     public boolean isFull() {
-        Store store = copy.storeIfOpen();
+        Store store = replica.storeIfOpen();
         return store != null && store.diskGuard().level() == DiskLevel.FULL;
     }
 
     /** Returns whether log writes are stalled because the disk is full. */
     public boolean isStalled() {
-        Store store = copy.storeIfOpen();
+        Store store = replica.storeIfOpen();
         return store != null && store.isLogStalled();
     }
 
     /** Returns how long the log's current disk operation has been running, including any wait for free space, or zero if there is none. */
-    public Duration diskSilence() {
-        Store store = copy.storeIfOpen();
+    public Duration currentIoDuration() {
+        Store store = replica.storeIfOpen();
         return store == null ? Duration.ZERO : store.logWaitTime();
     }
 
@@ -70,8 +70,8 @@ public final class EngineHealth {
      *
      * @throws LynseException Unavailable in quarantine
      */
-    public Kept keptLog() {
-        return copy.served().retainedLog();
+    public RetainedRange retainedLog() {
+        return replica.requireStore().retainedLog();
     }
 
     /** Returns the collections whose checksums are still being verified, because they were too large to verify at startup. They serve requests in the meantime. Rows returned with their vectors are verified against their hashes, but a search may miss a row whose vector is corrupt. Corruption makes the collection unavailable. */
@@ -81,9 +81,9 @@ public final class EngineHealth {
     }
 
     /** Returns the statistics of the background scrub. See {@link EngineSettings#scrubBytesPerSecond}. */
-    public Scrubbed scrubbed() {
-        Store store = copy.storeIfOpen();
-        return store == null ? Scrubbed.NOTHING : store.scrubProgress();
+    public ScrubStats scrubStats() {
+        Store store = replica.storeIfOpen();
+        return store == null ? ScrubStats.EMPTY : store.scrubProgress();
     }
 
     /** Returns the reason for each collection that rejects reads and writes because its files are corrupt or have failed, sorted by name. This includes collections that are waiting for disk space. */
@@ -93,17 +93,17 @@ public final class EngineHealth {
     }
 
     /** Returns the unavailable collections that this node has lost permanently: those that are corrupt, or failed for a reason other than lack of disk space or memory. */
-    public SortedMap<CollectionName, String> damagedCollections() {
-        return copy.corruptCollections();
+    public SortedMap<CollectionName, String> corruptCollections() {
+        return replica.corruptCollections();
     }
 
     /** Returns the off-heap memory used by quantized vectors. */
-    public long copyBytes() {
+    public long quantizedBytes() {
         return resources.quantizedVectors.bytes();
     }
 
     private @Nullable VectorDataset datasetIfOpen() {
-        Store store = copy.storeIfOpen();
+        Store store = replica.storeIfOpen();
         return store == null ? null : store.dataset(VectorDataset.class);
     }
 }

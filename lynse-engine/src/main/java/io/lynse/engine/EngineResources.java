@@ -1,12 +1,12 @@
 package io.lynse.engine;
 
 import io.lynse.engine.flush.FlushResources;
-import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.Searcher;
-import io.lynse.engine.search.SegmentCopies;
+import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;
 import java.util.concurrent.Semaphore;
@@ -23,7 +23,7 @@ public final class EngineResources implements AutoCloseable {
     final StorageResources storage;
     final FlushResources flushes;
     final ComputePool searchPool;
-    final SegmentCopies quantizedVectors;
+    final QuantizedVectorCache quantizedVectors;
     final Searcher searcher;
     final GraphBuilds graphBuilds = GraphBuilds.ofThisProcess();
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
@@ -37,14 +37,14 @@ public final class EngineResources implements AutoCloseable {
      * ignores these values in its own settings.
      */
     public EngineResources(EngineSettings settings) {
-        this(settings, FoldObserver.NONE);
+        this(settings, FlushObserver.NONE);
     }
 
-    EngineResources(EngineSettings settings, FoldObserver observer) {
+    EngineResources(EngineSettings settings, FlushObserver observer) {
         storage = new StorageResources(settings.scrubBytesPerSecond());
-        flushes = new FlushResources(settings.folds(), settings.recentBytesMax(), FLUSH_THREADS, observer);
+        flushes = new FlushResources(settings.flushThresholds(), settings.memtableBytesMax(), FLUSH_THREADS, observer);
         searchPool = new ComputePool(settings.searchThreads(), settings.searchQueueMax());
-        quantizedVectors = new SegmentCopies(settings.kernels() ? settings.copies() : settings.copies().none());
+        quantizedVectors = new QuantizedVectorCache(settings.kernels() ? settings.quantization() : settings.quantization().disabled());
         searcher = new Searcher(searchPool, settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK, quantizedVectors);
     }
 

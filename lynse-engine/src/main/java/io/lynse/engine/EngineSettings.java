@@ -1,8 +1,8 @@
 package io.lynse.engine;
 
-import io.lynse.engine.flush.FoldLimits;
-import io.lynse.engine.search.CopySettings;
-import io.lynse.memory.Machine;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.search.QuantizationSettings;
+import io.lynse.memory.MachineResources;
 import io.lynse.storage.StorageSettings;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
@@ -16,44 +16,44 @@ import org.jspecify.annotations.Nullable;
  * The settings of an engine. {@link #of} returns the defaults.
  *
  * @param directory the data directory, which is created if necessary
- * @param folds the thresholds for flushing a memtable
- * @param recentBytesMax the memory limit for all memtables together. Writes block when it is reached.
+ * @param flushThresholds the thresholds for flushing a memtable
+ * @param memtableBytesMax the memory limit for all memtables together. Writes block when it is reached.
  * @param queueBytesMax the limit for the payloads of accepted but unapplied entries. A larger entry is accepted if the queue is empty.
  * @param queueWait how long a write waits for queue capacity before it is rejected
  * @param checkpointInterval the maximum time between applying an entry and the checkpoint that covers it
  * @param checkpointLogBytes the number of applied payload bytes that triggers a checkpoint
  * @param searchThreads the number of platform threads that run searches
  * @param searchQueueMax the maximum number of searches that wait for a thread
- * @param copies the settings for quantized vectors, which speed up scans
- * @param marks the free disk space watermarks, or null to derive them from the disk size
+ * @param quantization the settings for quantized vectors, which speed up scans
+ * @param diskWatermarks the free disk space watermarks, or null to derive them from the disk size
  * @param kernels whether exact search uses Lynse's SIMD kernels if the JVM supports them. Lucene's functions are slower but give the same results.
  * @param warmUp whether to JIT-compile hot code in idle time after startup, before clients need it
- * @param verifyAtOnceBytes the collection size up to which checksums are verified before it serves requests. Larger collections are verified in the background at each startup. At 200 MB/s, the default of 64 MiB takes a third of a second.
+ * @param verifyOnOpenBytes the collection size up to which checksums are verified before it serves requests. Larger collections are verified in the background at each startup. At 200 MB/s, the default of 64 MiB takes a third of a second.
  * @param retention the limits on retaining the log for followers and pins
  * @param scrubBytesPerSecond the read rate of the continuous scrub that detects disk corruption, or 0 to disable it
  */
 public record EngineSettings(
         Path directory,
-        FoldLimits folds,
-        long recentBytesMax,
+        FlushThresholds flushThresholds,
+        long memtableBytesMax,
         long queueBytesMax,
         Duration queueWait,
         Duration checkpointInterval,
         long checkpointLogBytes,
         int searchThreads,
         int searchQueueMax,
-        CopySettings copies,
-        @Nullable Watermarks marks,
+        QuantizationSettings quantization,
+        @Nullable Watermarks diskWatermarks,
         boolean kernels,
         boolean warmUp,
-        long verifyAtOnceBytes,
+        long verifyOnOpenBytes,
         RetentionLimits retention,
         long scrubBytesPerSecond) {
 
     private static final long MIB = 1 << 20;
 
     public EngineSettings {
-        atLeastOne("memtableBytesMax", recentBytesMax);
+        atLeastOne("memtableBytesMax", memtableBytesMax);
         atLeastOne("queueBytesMax", queueBytesMax);
         atLeastOne("checkpointLogBytes", checkpointLogBytes);
         atLeastOne("searchThreads", searchThreads);
@@ -66,15 +66,15 @@ public record EngineSettings(
     public static EngineSettings of(Path directory) {
         return new EngineSettings(
                 directory,
-                FoldLimits.DEFAULT,
-                Math.min(256 * MIB, Machine.memoryBytes() / 8), // A small container also needs memory for the heap and for requests.
+                FlushThresholds.DEFAULT,
+                Math.min(256 * MIB, MachineResources.memoryBytes() / 8), // A small container also needs memory for the heap and for requests.
                 64 * MIB,
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
                 512 * MIB,
                 Runtime.getRuntime().availableProcessors(),
                 1024,
-                CopySettings.defaults(),
+                QuantizationSettings.defaults(),
                 null,
                 true,
                 false,
@@ -83,86 +83,86 @@ public record EngineSettings(
                 20 * MIB);
     }
 
-    public EngineSettings withFoldRows(int rows) {
+    public EngineSettings withFlushRows(int rows) {
         return new EngineSettings(
-                directory, folds.withRows(rows), recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds.withRows(rows), memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
-    public EngineSettings withFolds(FoldLimits limits, long recentBytes) {
+    public EngineSettings withFlushThresholds(FlushThresholds limits, long memtableBytes) {
         return new EngineSettings(
-                directory, limits, recentBytes, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, limits, memtableBytes, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
     public EngineSettings withQueueBytesMax(long bytes) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, bytes, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, bytes, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
     public EngineSettings withQueueWait(Duration wait) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, wait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, wait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
     public EngineSettings withCheckpointInterval(Duration interval) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, interval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, interval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
     public EngineSettings withSearchThreads(int threads, int queueMax) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, threads, queueMax, copies, marks,
-                kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, threads, queueMax, quantization, diskWatermarks,
+                kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
-    public EngineSettings withCopies(CopySettings settings) {
+    public EngineSettings withQuantization(QuantizationSettings settings) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                settings, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                settings, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
-    public EngineSettings withMarks(Watermarks marks) {
+    public EngineSettings withWatermarks(Watermarks diskWatermarks) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
-    public EngineSettings withKernels(boolean own) {
+    public EngineSettings withKernels(boolean enabled) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, own, warmUp, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, enabled, warmUp, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
-    public EngineSettings withWarmUp(boolean inSpareTime) {
+    public EngineSettings withWarmUp(boolean enabled) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, inSpareTime, verifyAtOnceBytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, enabled, verifyOnOpenBytes, retention, scrubBytesPerSecond);
     }
 
-    public EngineSettings withVerifyAtOnceBytes(long bytes) {
+    public EngineSettings withVerifyOnOpenBytes(long bytes) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, bytes, retention, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, bytes, retention, scrubBytesPerSecond);
     }
 
     public EngineSettings withRetention(RetentionLimits limits) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, limits, scrubBytesPerSecond);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, limits, scrubBytesPerSecond);
     }
 
     public EngineSettings withScrubBytesPerSecond(long bytes) {
         return new EngineSettings(
-                directory, folds, recentBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
-                copies, marks, kernels, warmUp, verifyAtOnceBytes, retention, bytes);
+                directory, flushThresholds, memtableBytesMax, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, searchThreads, searchQueueMax,
+                quantization, diskWatermarks, kernels, warmUp, verifyOnOpenBytes, retention, bytes);
     }
 
     StorageSettings storage(LogSettings log, DiskSpace space) {
-        return new StorageSettings(directory, log, retention, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, space, marks);
+        return new StorageSettings(directory, log, retention, queueBytesMax, queueWait, checkpointInterval, checkpointLogBytes, space, diskWatermarks);
     }
 
     private static void atLeastOne(String name, long value) {

@@ -1,28 +1,28 @@
 package io.lynse.engine;
 
 import io.lynse.engine.apply.CollectionUpdates;
-import io.lynse.engine.apply.Entry;
+import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.checksum.RetainedViews;
-import io.lynse.engine.checksum.RowSums;
+import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.flush.FoldObserver;
-import io.lynse.engine.flush.Folds;
-import io.lynse.engine.index.hnsw.Indexing;
-import io.lynse.engine.warmup.SpareTime;
-import io.lynse.engine.warmup.StartWarmUp;
+import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.engine.warmup.IdleCpuDetector;
+import io.lynse.engine.warmup.StartupWarmUp;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Lsn;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetFiles;
-import io.lynse.storage.dataset.ScrubPace;
+import io.lynse.storage.dataset.ScrubRateLimiter;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DirectoryLayout;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.resource.TaskGroup;
 import java.nio.file.Path;
@@ -40,29 +40,29 @@ final class VectorDataset implements Dataset {
     private static final String WARM_UP_FOLDER = "warm-up";
 
     final OpenCollections collections;
-    final Reads reads;
+    final CollectionReader reads;
     private final EngineResources resources;
-    private final Folds flushes;
-    private final Indexing indexing;
+    private final FlushScheduler flushes;
+    private final IndexScheduler indexing;
     private final CollectionUpdates updates;
     private final TaskGroup verifications;
-    private final RowSums checksums = new RowSums();
+    private final RowChecksums checksums = new RowChecksums();
     private final @Nullable Path warmUpFolder; // null: warm-up is disabled
-    private volatile @Nullable StartWarmUp warmUp;
+    private volatile @Nullable StartupWarmUp warmUp;
 
-    VectorDataset(DataDirectory directory, CatalogImage catalog, EngineSettings settings, EngineResources resources, FoldObserver observer) {
+    VectorDataset(DataDirectory directory, CatalogImage catalog, EngineSettings settings, EngineResources resources, FlushObserver observer) {
         this.resources = resources;
-        flushes = new Folds(settings.folds(), resources.flushes, observer);
-        indexing = new Indexing(resources.graphBuilds, resources.mergeFollowUps.newGroup());
+        flushes = new FlushScheduler(settings.flushThresholds(), resources.flushes, observer);
+        indexing = new IndexScheduler(resources.graphBuilds, resources.mergeFollowUps.newGroup());
         verifications = resources.verifications.newGroup();
-        collections = new OpenCollections(directory.resolve(DirectoryLayout.COLLECTIONS), flushes, indexing, settings.verifyAtOnceBytes());
+        collections = new OpenCollections(directory.resolve(DirectoryLayout.COLLECTIONS), flushes, indexing, settings.verifyOnOpenBytes());
         updates = new CollectionUpdates(collections, catalog);
-        reads = new Reads(updates::catalog, collections, resources.searcher, resources.quantizedVectors, resources.searchPool);
+        reads = new CollectionReader(updates::catalog, collections, resources.searcher, resources.quantizedVectors, resources.searchPool);
         warmUpFolder = settings.warmUp() ? directory.resolve(WARM_UP_FOLDER) : null;
     }
 
     void openCollections(Map<CollectionId, Lsn> flushed) {
-        collections.deleteStrays(catalog());
+        collections.deleteOrphans(catalog());
         for (CollectionRecord record : catalog().records()) {
             collections.open(record, flushed.getOrDefault(record.info().id(), Lsn.NONE));
         }
@@ -70,19 +70,19 @@ final class VectorDataset implements Dataset {
 
     @Override
     public void start(Dataset.Host host) {
-        flushes.holdBackWhile(host.diskExhausted());
-        indexing.onBuilt(host.requestCheckpoint());
+        flushes.pauseWhile(host.diskExhausted());
+        indexing.onGraphBuilt(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications);
         if (warmUpFolder != null && resources.warmUpPermit.tryAcquire()) {
-            var started = new StartWarmUp(warmUpFolder, SpareTime.ofThisMachine(), host.hasNewEntries(), resources.quantizedVectors::warmUpSoon);
+            var started = new StartupWarmUp(warmUpFolder, IdleCpuDetector.ofThisMachine(), host.hasNewEntries(), resources.quantizedVectors::startWarmUp);
             warmUp = started;
             started.start();
         }
     }
 
     boolean isWarmingUp() {
-        StartWarmUp started = warmUp;
+        StartupWarmUp started = warmUp;
         return (started != null && started.isRunning()) || resources.quantizedVectors.isWarmingUp();
     }
 
@@ -97,34 +97,34 @@ final class VectorDataset implements Dataset {
     }
 
     @Override
-    public Applied.Result apply(Lsn lsn, Operation operation) {
-        return updates.apply(lsn, Entry.of(operation));
+    public ApplyResult.Result apply(Lsn lsn, Operation operation) {
+        return updates.apply(lsn, VectorOperation.of(operation));
     }
 
     @Override
-    public Applied.Result reapply(Lsn lsn, Operation operation) {
-        return updates.reapply(lsn, Entry.of(operation));
+    public ApplyResult.Result reapply(Lsn lsn, Operation operation) {
+        return updates.reapply(lsn, VectorOperation.of(operation));
     }
 
     @Override
     public boolean failedOnFullDisk() {
-        return collections.anyWantsRoom();
+        return collections.anyFailedOnFullDisk();
     }
 
     @Override
     public void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter) {
         try {
-            replayAfter.accept(collections.reopenForRoom(catalog(), applied));
-            collections.caughtUp();
+            replayAfter.accept(collections.reopenAfterDiskFull(catalog(), applied));
+            collections.onReplayFinished();
         } catch (RuntimeException | Error failed) {
-            collections.leftBehind(failed);
+            collections.onReplayFailed(failed);
         }
         collections.verify(verifications);
         collections.all().forEach(Collection::resumeIndex);
     }
 
     @Override
-    public boolean scrub(ScrubPace pace) {
+    public boolean scrub(ScrubRateLimiter pace) {
         boolean intact = true;
         for (Collection each : collections.all()) intact &= each.scrub(pace);
         return intact;
@@ -137,7 +137,7 @@ final class VectorDataset implements Dataset {
 
     @Override
     public SortedMap<CollectionName, String> corruptCollections() {
-        return reasonsByName(collections::damage);
+        return reasonsByName(collections::corruptionReason);
     }
 
     SortedMap<CollectionName, String> unavailableCollections() {
@@ -155,12 +155,12 @@ final class VectorDataset implements Dataset {
 
     @Override
     public @Nullable String restartReason() {
-        return collections.starved();
+        return collections.restartRequiredReason();
     }
 
     @Override
     public void close() {
-        StartWarmUp started = warmUp;
+        StartupWarmUp started = warmUp;
         warmUp = null;
         if (started != null) {
             started.close();

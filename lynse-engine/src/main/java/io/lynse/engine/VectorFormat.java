@@ -4,7 +4,7 @@ import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.CatalogCodec;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Lsn;
@@ -12,7 +12,7 @@ import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.DataDirectory;
-import io.lynse.storage.entry.Decoded;
+import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.CatalogState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,9 +25,9 @@ final class VectorFormat implements DatasetFormat {
 
     private final EngineSettings settings;
     private final EngineResources resources;
-    private final FoldObserver observer;
+    private final FlushObserver observer;
 
-    VectorFormat(EngineSettings settings, EngineResources resources, FoldObserver observer) {
+    VectorFormat(EngineSettings settings, EngineResources resources, FlushObserver observer) {
         this.settings = settings;
         this.resources = resources;
         this.observer = observer;
@@ -39,7 +39,7 @@ final class VectorFormat implements DatasetFormat {
     }
 
     @Override
-    public Decoded decodeEntry(int type, int version, ByteBuffer payload) {
+    public DecodedEntry decodeEntry(int type, int version, ByteBuffer payload) {
         return EntryDecoder.decode(type, version, payload);
     }
 
@@ -71,7 +71,7 @@ final class VectorFormat implements DatasetFormat {
 
     @Override
     public void restoreCommit(Path folder, long generation, Lsn committed) {
-        Collection.goBack(folder, generation, committed);
+        Collection.rollBack(folder, generation, committed);
     }
 
     @Override

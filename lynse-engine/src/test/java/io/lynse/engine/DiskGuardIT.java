@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -20,11 +20,11 @@ import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.disk.DiskLevel;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.log.LogSettings;
-import io.lynse.storage.snapshot.CheckpointList;
-import io.lynse.storage.snapshot.GivenCheckpoint;
-import io.lynse.storage.snapshot.IncomingCopy;
+import io.lynse.storage.snapshot.CheckpointManifest;
+import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.snapshot.SnapshotReceiver;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.CreateCollection;
@@ -71,7 +71,7 @@ class DiskGuardIT {
                 return 200 * MIB;
             }
         };
-        engine = Engine.open(EngineSettings.of(directory).withMarks(new Watermarks(50 * MIB, 10 * MIB)), LogSettings.DEFAULT, FoldObserver.NONE, disk);
+        engine = Engine.open(EngineSettings.of(directory).withWatermarks(new Watermarks(50 * MIB, 10 * MIB)), LogSettings.DEFAULT, FlushObserver.NONE, disk);
         apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("d").build());
         apply(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setDatabase("d").setCollection("c").setCollectionId(1).setDimension(2).build());
         apply(EntryType.WRITE_ROWS, rows(1, 2));
@@ -83,78 +83,78 @@ class DiskGuardIT {
     }
 
     @Test
-    void aCheckpointThatAnotherNodeCopiesIsGivenUpWhenTheDiskRunsLow() {
-        GivenCheckpoint given = engine.storage().give(new NodeId("taker"));
+    void revokesSnapshotLeaseWhenDiskIsLow() {
+        SnapshotLease lease = engine.storage().leaseSnapshot(new NodeId("taker"));
         free.set(30 * MIB);
-        Awaitility.await().until(given::isLost);
-        assertThatThrownBy(() -> given.read(0, 0, ByteBuffer.allocate(1))).hasMessageContaining("for want of space");
+        Awaitility.await().until(lease::hasEnded);
+        assertThatThrownBy(() -> lease.read(0, 0, ByteBuffer.allocate(1))).hasMessageContaining("for want of space");
     }
 
     @Test
-    void aCopyThatWouldFillTheDiskIsNotBegun() {
+    void rejectsSnapshotThatWouldFillTheDisk() {
         var catalog = new CheckpointFile(CheckpointFile.CATALOG, 91 * MIB, 91 * MIB, 0);
-        try (IncomingCopy copy = engine.storage().incoming()) {
-            assertThatThrownBy(() -> copy.begin(new CheckpointList(new Lsn(9), List.of(catalog)))).hasMessageContaining("no room");
+        try (SnapshotReceiver receiver = engine.storage().snapshotReceiver()) {
+            assertThatThrownBy(() -> receiver.begin(new CheckpointManifest(new Lsn(9), List.of(catalog)))).hasMessageContaining("no room");
             free.set(102 * MIB);
-            copy.begin(new CheckpointList(new Lsn(9), List.of(catalog)));
-            assertThat(copy.bytesTotal()).isEqualTo(91 * MIB);
+            receiver.begin(new CheckpointManifest(new Lsn(9), List.of(catalog)));
+            assertThat(receiver.bytesTotal()).isEqualTo(91 * MIB);
         }
     }
 
     @Test
-    void belowTheHardMarkOnlyWhatFreesSpaceIsTaken() {
-        see(9 * MIB, DiskLevel.FULL);
+    void acceptsOnlySpaceFreeingEntriesBelowHardWatermark() {
+        setFreeSpaceAndAwait(9 * MIB, DiskLevel.FULL);
         assertFull(EntryType.WRITE_ROWS, rows(3));
         assertFull(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("e").build());
         assertFull(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setDatabase("d").setCollection("x").setCollectionId(2).build());
         assertThat(engine.read(COLLECTION, new RowSelection.Head(9), true, true).ids()).isEqualTo(Ids.of(1, 2));
         apply(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(1).setIds(Wire.ids(Ids.of(1))).setDeleted(true).build());
-        assertThat(apply(EntryType.COMPACT, Compact.newBuilder().setCollectionId(1).build())).isEqualTo(new Applied.RowsCompacted(1));
+        assertThat(apply(EntryType.COMPACT, Compact.newBuilder().setCollectionId(1).build())).isEqualTo(new ApplyResult.RowsCompacted(1));
 
-        see(10 * MIB, DiskLevel.FULL); // exactly at the hard watermark is still full
+        setFreeSpaceAndAwait(10 * MIB, DiskLevel.FULL); // exactly at the hard watermark is still full
         assertFull(EntryType.WRITE_ROWS, rows(3));
-        see(12 * MIB, DiskLevel.LOW);
+        setFreeSpaceAndAwait(12 * MIB, DiskLevel.LOW);
         apply(EntryType.WRITE_ROWS, rows(3));
         assertThat(engine.read(COLLECTION, new RowSelection.Head(9), true, true).ids()).isEqualTo(Ids.of(2, 3));
-        see(9 * MIB, DiskLevel.FULL);
+        setFreeSpaceAndAwait(9 * MIB, DiskLevel.FULL);
         apply(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(1).build());
-        see(100 * MIB, DiskLevel.OK);
+        setFreeSpaceAndAwait(100 * MIB, DiskLevel.OK);
     }
 
     @Test
-    void aDropFreesItsSpaceWhereNoneIsLeftForACheckpoint() {
+    void dropFreesSpaceEvenWithoutSpaceForCheckpoint() {
         engine.checkpoint();
-        Path folder = directory.resolve("collections/1");
-        assertThat(folder).exists();
-        see(2 * MIB, DiskLevel.FULL);
+        Path collectionDirectory = directory.resolve("collections/1");
+        assertThat(collectionDirectory).exists();
+        setFreeSpaceAndAwait(2 * MIB, DiskLevel.FULL);
         assertThat(engine.health().disk().isExhausted()).isTrue();
         apply(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(1).build());
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(folder));
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Files.exists(collectionDirectory));
     }
 
     @Test
-    void anEntryThatWouldReachTheHardMarkIsRefusedWhereASmallOneIsNot() {
-        see(12 * MIB, DiskLevel.LOW);
+    void rejectsOnlyEntriesThatWouldReachHardWatermark() {
+        setFreeSpaceAndAwait(12 * MIB, DiskLevel.LOW);
         long[] many = java.util.stream.LongStream.range(10, 90_010).toArray(); // 720 KB each of vectors and ids; twice the total exceeds 2 MiB
         assertFull(EntryType.WRITE_ROWS, rows(many));
         apply(EntryType.WRITE_ROWS, rows(3));
     }
 
-    private void see(long bytes, DiskLevel level) {
+    private void setFreeSpaceAndAwait(long bytes, DiskLevel level) {
         free.set(bytes);
         Awaitility.await().until(() -> engine.health().disk().freeBytes() == bytes && engine.health().disk().level() == level);
     }
 
     private void assertFull(EntryType type, MessageLite message) {
         long before = engine.lastLsn().value();
-        assertThatThrownBy(() -> apply(type, message)).isInstanceOf(CompletionException.class).cause().isInstanceOfSatisfying(LynseException.class, refused -> {
-            assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class);
-            assertThat(refused).hasMessageContaining("the disk of this node is full");
+        assertThatThrownBy(() -> apply(type, message)).isInstanceOf(CompletionException.class).cause().isInstanceOfSatisfying(LynseException.class, rejected -> {
+            assertThat(rejected.error()).isInstanceOf(LynseError.Unavailable.class);
+            assertThat(rejected).hasMessageContaining("the disk of this node is full");
         });
         assertThat(engine.lastLsn().value()).as("nothing was appended").isEqualTo(before);
     }
 
-    private Applied.Result apply(EntryType type, MessageLite message) {
+    private ApplyResult.Result apply(EntryType type, MessageLite message) {
         return engine.submit(TestEngine.EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()).join().result();
     }
 

@@ -62,11 +62,11 @@ class DropAfterCheckpointIT {
 
     @ParameterizedTest(name = "whole database: {0}")
     @ValueSource(booleans = {false, true})
-    void aDropDeletesTheFilesAndALaterCopyOpens(boolean wholeDatabase) throws IOException {
+    void dropDeletesFilesAndLaterBackupOpens(boolean wholeDatabase) throws IOException {
         byte[] pinned = Files.readAllBytes(node.resolve(PinnedCheckpoint.FILE));
         if (wholeDatabase) engine.dropDatabase("other");
         else engine.drop(dropped);
-        await().until(() -> Files.notExists(folder(node)));
+        await().until(() -> Files.notExists(collectionDirectory(node)));
         assertThat(node.resolve(PinnedCheckpoint.FILE)).hasBinaryContent(pinned);
 
         LiveCopy.of(node, copy);
@@ -77,9 +77,9 @@ class DropAfterCheckpointIT {
     }
 
     @Test
-    void aCopyThatLostTheFilesBeforeItsLogHadTheDropServesTheOtherCollections() throws IOException {
+    void backupMissingDroppedFilesServesOtherCollections() throws IOException {
         LiveCopy.of(node, copy);
-        IOUtils.rm(folder(copy));
+        IOUtils.rm(collectionDirectory(copy));
         assertOnlyTheDroppedCollectionIsUnavailable();
     }
 
@@ -87,12 +87,12 @@ class DropAfterCheckpointIT {
     @Test
     void aCommitAheadOfTheCopiedLogIsNotServed() throws IOException {
         LiveCopy.of(node, copy);
-        List<Path> pinnedCommits = commits(folder(copy));
+        List<Path> pinnedCommits = commits(collectionDirectory(copy));
         engine.bulkAdd(dropped, X);
         engine.engine().checkpoint();
-        IOUtils.rm(folder(copy));
-        LiveCopy.of(folder(node), folder(copy));
-        assertThat(commits(folder(copy))).isNotEmpty().doesNotContainAnyElementsOf(pinnedCommits);
+        IOUtils.rm(collectionDirectory(copy));
+        LiveCopy.of(collectionDirectory(node), collectionDirectory(copy));
+        assertThat(commits(collectionDirectory(copy))).isNotEmpty().doesNotContainAnyElementsOf(pinnedCommits);
         assertOnlyTheDroppedCollectionIsUnavailable();
     }
 
@@ -107,12 +107,12 @@ class DropAfterCheckpointIT {
         }
     }
 
-    private Path folder(Path directory) {
+    private Path collectionDirectory(Path directory) {
         return directory.resolve(DirectoryLayout.COLLECTIONS).resolve(dropped.toString());
     }
 
-    private static List<Path> commits(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> commits(Path collectionDirectory) throws IOException {
+        try (Stream<Path> files = Files.list(collectionDirectory)) {
             return files.filter(file -> file.getFileName().toString().startsWith("segments_")).toList();
         }
     }

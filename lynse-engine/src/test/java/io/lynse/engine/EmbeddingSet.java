@@ -15,15 +15,15 @@ import java.util.stream.IntStream;
 /**
  * Real 384-dimensional unit embeddings, with queries that are not part of the base set.
  *
- * @param truth for each query, the 100 nearest rows by inner product, best first, with ties ordered by row
+ * @param groundTruth for each query, the 100 nearest rows by inner product, best first, with ties ordered by row
  */
-record EmbeddingSet(Vectors base, Vectors queries, int[][] truth) {
+record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
 
     static final int DIMENSION = 384;
 
     private static final Path SAMPLE = Path.of("..", "samples", "debian-packages");
     private static final Path FULL = Path.of("..", "..", "shared", "data", "debian-minilm");
-    private static final int TRUTH = 100;
+    private static final int GROUND_TRUTH_K = 100;
 
     /** Returns the 5,000-row sample, which is in the repository. */
     static EmbeddingSet sample() throws IOException {
@@ -36,17 +36,17 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] truth) {
         return read(FULL);
     }
 
-    private static EmbeddingSet read(Path folder) throws IOException {
-        Vectors queries = halves(folder.resolve("queries.f16"));
-        ByteBuffer ids = ByteBuffer.wrap(Files.readAllBytes(folder.resolve("queries.gt100.i32"))).order(ByteOrder.LITTLE_ENDIAN);
-        var truth = new int[queries.count()][TRUTH];
-        for (int[] nearest : truth) {
-            for (int i = 0; i < TRUTH; i++) nearest[i] = ids.getInt();
+    private static EmbeddingSet read(Path directory) throws IOException {
+        Vectors queries = readFloat16(directory.resolve("queries.f16"));
+        ByteBuffer ids = ByteBuffer.wrap(Files.readAllBytes(directory.resolve("queries.gt100.i32"))).order(ByteOrder.LITTLE_ENDIAN);
+        var groundTruth = new int[queries.count()][GROUND_TRUTH_K];
+        for (int[] nearest : groundTruth) {
+            for (int i = 0; i < GROUND_TRUTH_K; i++) nearest[i] = ids.getInt();
         }
-        return new EmbeddingSet(halves(folder.resolve("base.f16")), queries, truth);
+        return new EmbeddingSet(readFloat16(directory.resolve("base.f16")), queries, groundTruth);
     }
 
-    private static Vectors halves(Path file) throws IOException {
+    private static Vectors readFloat16(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         ByteBuffer data = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         return new Vectors(bytes.length / Short.BYTES / DIMENSION, DIMENSION, ElementType.FLOAT16, data);
@@ -65,6 +65,6 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] truth) {
     }
 
     Ids nearest(int query, int k) {
-        return Ids.of(IntStream.of(truth[query]).limit(k).asLongStream().toArray());
+        return Ids.of(IntStream.of(groundTruth[query]).limit(k).asLongStream().toArray());
     }
 }

@@ -39,7 +39,7 @@ class EngineConcurrencyIT {
 
     @Test
     void everyAcknowledgedWriteIsSeenByTheNextSearch() throws Exception {
-        var settings = EngineSettings.of(directory).withFoldRows(7).withCheckpointInterval(Duration.ofMillis(20));
+        var settings = EngineSettings.of(directory).withFlushRows(7).withCheckpointInterval(Duration.ofMillis(20));
         try (var engine = new TestEngine(settings); var clients = Executors.newCachedThreadPool()) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             engine.setIndex(id, "FLAT-L2", false);
@@ -62,17 +62,17 @@ class EngineConcurrencyIT {
 
     private static int write(TestEngine engine, CollectionId id, int writer) {
         for (int row = 0; row < ROWS; row++) {
-            RowId mine = RowId.of(writer + "-" + row);
+            RowId rowId = RowId.of(writer + "-" + row);
             float[] vector = vector(writer, row);
-            engine.add(id, Ids.of(List.of(mine)), vector);
-            assertThat(nearest(engine, id, vector)).isEqualTo(mine);
+            engine.add(id, Ids.of(List.of(rowId)), vector);
+            assertThat(nearest(engine, id, vector)).isEqualTo(rowId);
             if (row % 2 == 0) {
-                engine.mark(id, Ids.of(List.of(mine)), true);
-                assertThat(nearest(engine, id, vector)).isNotEqualTo(mine);
+                engine.setDeleted(id, Ids.of(List.of(rowId)), true);
+                assertThat(nearest(engine, id, vector)).isNotEqualTo(rowId);
             } else {
                 float[] moved = vector(writer + 100, row);
-                engine.upsert(id, Ids.of(List.of(mine)), moved);
-                assertThat(nearest(engine, id, moved)).isEqualTo(mine);
+                engine.upsert(id, Ids.of(List.of(rowId)), moved);
+                assertThat(nearest(engine, id, moved)).isEqualTo(rowId);
             }
         }
         return ROWS;
@@ -96,7 +96,7 @@ class EngineConcurrencyIT {
     }
 
     @Test
-    void aDropDoesNotDisturbReadsUnderWay() throws Exception {
+    void dropDoesNotDisturbConcurrentReads() throws Exception {
         try (var engine = new TestEngine(directory); var clients = Executors.newCachedThreadPool()) {
             for (int round = 0; round < 10; round++) {
                 CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
@@ -119,7 +119,7 @@ class EngineConcurrencyIT {
     }
 
     @Test
-    void moreSearchesThanTheQueueTakesAreRefused() throws Exception {
+    void rejectsSearchesBeyondQueueCapacity() throws Exception {
         var settings = EngineSettings.of(directory).withSearchThreads(1, 1);
         try (var engine = new TestEngine(settings); var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
@@ -130,34 +130,34 @@ class EngineConcurrencyIT {
             // Return all rows, so that running a search takes much longer than submitting one.
             var all = new Query.Options(5000, true, 0);
             for (int i = 0; i < 40; i++) searches.add(() -> engine.engine().search(id, new Query(vector(1, 2), all)).size() == 5000);
-            int answered = 0;
-            int refused = 0;
+            int succeeded = 0;
+            int rejected = 0;
             for (Future<Boolean> search : clients.invokeAll(searches)) {
                 try {
                     assertThat(search.get()).isTrue();
-                    answered++;
+                    succeeded++;
                 } catch (ExecutionException failed) {
                     assertThat(failed.getCause()).isInstanceOfSatisfying(LynseException.class,
-                            told -> assertThat(told.error()).isInstanceOf(LynseError.Overloaded.class));
-                    refused++;
+                            thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.Overloaded.class));
+                    rejected++;
                 }
             }
-            assertThat(answered).isPositive();
-            assertThat(refused).isPositive();
+            assertThat(succeeded).isPositive();
+            assertThat(rejected).isPositive();
             assertThat(engine.engine().search(id, new Query(vector(1, 2), all)).size()).isEqualTo(5000);
         }
     }
 
     @Test
-    void aBatchIsSplitOverThreadsAndComesBackInOrder() {
+    void parallelBatchSearchPreservesQueryOrder() {
         try (var engine = new TestEngine(EngineSettings.of(directory).withSearchThreads(3, 10))) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             engine.setIndex(id, "FLAT-L2", false);
             var rows = new float[50][];
             for (int row = 0; row < rows.length; row++) rows[row] = vector(row, row);
             engine.bulkAdd(id, rows);
-            List<Hits> answers = engine.engine().batchSearch(id, Vectors.of(rows), new Query.Options(1, false, 0));
-            for (int row = 0; row < rows.length; row++) assertThat(answers.get(row).ids()).isEqualTo(Ids.of(row));
+            List<Hits> results = engine.engine().batchSearch(id, Vectors.of(rows), new Query.Options(1, false, 0));
+            for (int row = 0; row < rows.length; row++) assertThat(results.get(row).ids()).isEqualTo(Ids.of(row));
             assertThatThrownBy(() -> engine.engine().batchSearch(id, Vectors.of(new float[3]), new Query.Options(1, false, 0)))
                     .hasMessage("Dimension mismatch: expected 8, got 3");
             assertThatThrownBy(() -> engine.engine().batchSearch(

@@ -57,44 +57,44 @@ class EngineIT {
     }
 
     @Test
-    void anAddWhoseIdExistsIsRefusedAsAWhole() {
+    void rejectsWholeAddIfOneIdExists() {
         CollectionId id = engine.create("c");
         engine.add(id, Ids.of(1), X);
-        assertRefused(() -> engine.add(id, Ids.of(2, 1), X, Y), "external id 1 already exists");
-        engine.mark(id, Ids.of(1), true);
-        assertRefused(() -> engine.add(id, Ids.of(2, 1), X, Y), "external id 1 already exists");
+        assertRejected(() -> engine.add(id, Ids.of(2, 1), X, Y), "external id 1 already exists");
+        engine.setDeleted(id, Ids.of(1), true);
+        assertRejected(() -> engine.add(id, Ids.of(2, 1), X, Y), "external id 1 already exists");
         assertThat(rows(id).ids()).isEqualTo(Ids.of(1));
     }
 
     @Test
-    void anIdTwiceInABatchIsRefused() {
+    void rejectsDuplicateIdInBatch() {
         CollectionId id = engine.create("c");
-        assertRefused(() -> engine.add(id, Ids.of(4, 4), X, Y), "duplicate external id 4 within the same insert batch");
-        assertRefused(() -> engine.upsert(id, Ids.of(List.of(RowId.of("a"), RowId.of(5), RowId.of("a"))), X, Y, X),
+        assertRejected(() -> engine.add(id, Ids.of(4, 4), X, Y), "duplicate external id 4 within the same insert batch");
+        assertRejected(() -> engine.upsert(id, Ids.of(List.of(RowId.of("a"), RowId.of(5), RowId.of("a"))), X, Y, X),
                 "duplicate external id a within the same insert batch");
         assertThat(engine.add(id, Ids.of(List.of(RowId.of(5), RowId.of("5"))), X, Y).size()).isEqualTo(2);
     }
 
     @Test
-    void theFirstInsertFixesTheDimensionAndARefusedOneDoesNot() {
+    void firstAcceptedInsertSetsTheDimension() {
         CollectionId id = engine.create("c");
-        assertRefused(() -> engine.add(id, Ids.of(1, 1), new float[3], new float[3]), "duplicate external id 1 within the same insert batch");
+        assertRejected(() -> engine.add(id, Ids.of(1, 1), new float[3], new float[3]), "duplicate external id 1 within the same insert batch");
         assertThat(info(id).dimension()).isZero();
         engine.add(id, Ids.of(1), X);
         assertThat(info(id).dimension()).isEqualTo(2);
-        assertRefused(() -> engine.add(id, Ids.of(2), new float[3]), "Dimension mismatch: expected 2, got 3");
+        assertRejected(() -> engine.add(id, Ids.of(2), new float[3]), "Dimension mismatch: expected 2, got 3");
         engine.reopen();
         assertThat(info(id).dimension()).isEqualTo(2);
-        assertRefused(() -> engine.upsert(id, Ids.of(2), new float[3]), "Dimension mismatch: expected 2, got 3");
+        assertRejected(() -> engine.upsert(id, Ids.of(2), new float[3]), "Dimension mismatch: expected 2, got 3");
         assertThatThrownBy(() -> engine.engine().search(id, new Query(new float[3], TEN))).hasMessage("Dimension mismatch: expected 2, got 3");
     }
 
     @Test
-    void anUpsertKeepsFieldsAndPlaceAndRevives() {
+    void upsertKeepsFieldsAndOrderAndClearsTombstone() {
         CollectionId id = engine.create("c");
         Fields kept = Fields.of(Map.of("kept", true));
         engine.add(id, Ids.of(1, 2), Arrays.asList(kept, kept), X, Y);
-        engine.mark(id, Ids.of(1), true);
+        engine.setDeleted(id, Ids.of(1), true);
         engine.engine().stats(id, false); // flushes, so that the following writes change stored rows
         engine.upsert(id, Ids.of(1), Y);
         engine.upsert(id, Ids.of(2), List.of(Fields.EMPTY), X);
@@ -105,31 +105,31 @@ class EngineIT {
     }
 
     @Test
-    void generatedIdsBeginAboveEveryNumberTaken() {
+    void generatedIdsStartAboveEveryUsedId() {
         CollectionId id = engine.create("c");
         assertThat(engine.bulkAdd(id, X, Y)).isEqualTo(Ids.range(0, 2));
         engine.add(id, Ids.of(List.of(RowId.of("first"), RowId.of("second"))), X, Y);
         assertThat(engine.bulkAdd(id, X)).isEqualTo(Ids.range(4, 1));
         engine.add(id, Ids.of(100), X);
         assertThat(engine.bulkAdd(id, X)).isEqualTo(Ids.range(101, 1));
-        engine.mark(id, Ids.of(101), true);
+        engine.setDeleted(id, Ids.of(101), true);
         engine.compact(id);
         assertThat(engine.bulkAdd(id, X)).isEqualTo(Ids.range(102, 1));
         engine.add(id, Ids.of(Long.MAX_VALUE), X);
-        assertRefused(() -> engine.bulkAdd(id, X), "no integer id is left above 9223372036854775807");
+        assertRejected(() -> engine.bulkAdd(id, X), "no integer id is left above 9223372036854775807");
     }
 
     @Test
     void deletedRowsAreNotFoundAndStayReadable() {
         CollectionId id = engine.create("c");
         engine.add(id, Ids.of(1, 2), X, Y);
-        engine.mark(id, Ids.of(List.of(RowId.of(1), RowId.of(77), RowId.of("unknown"))), true);
+        engine.setDeleted(id, Ids.of(List.of(RowId.of(1), RowId.of(77), RowId.of("unknown"))), true);
         assertThat(engine.engine().search(id, new Query(X, TEN)).ids()).isEqualTo(Ids.of(2));
         assertThat(engine.engine().hasRow(id, RowId.of(1))).isTrue();
         assertThat(engine.engine().hasRow(id, RowId.of(77))).isFalse();
         assertThat(rows(id).ids()).isEqualTo(Ids.of(1, 2));
         assertThat(engine.engine().read(id, new RowSelection.Deleted(), false, false).ids()).isEqualTo(Ids.of(1));
-        engine.mark(id, Ids.of(1), false);
+        engine.setDeleted(id, Ids.of(1), false);
         assertThat(engine.engine().search(id, new Query(X, TEN)).ids()).isEqualTo(Ids.of(1, 2));
     }
 
@@ -137,7 +137,7 @@ class EngineIT {
     void compactionFreesIds() {
         CollectionId id = engine.create("c");
         engine.add(id, Ids.of(1, 2, 3), X, Y, X);
-        engine.mark(id, Ids.of(1, 3), true);
+        engine.setDeleted(id, Ids.of(1, 3), true);
         assertThat(engine.compact(id)).isEqualTo(2);
         assertThat(engine.compact(id)).isZero();
         engine.add(id, Ids.of(3), Y);
@@ -146,12 +146,12 @@ class EngineIT {
     }
 
     @Test
-    void halvesAreRoundedWhenStored() {
+    void roundsToFloat16WhenStoring() {
         CollectionId id = engine.create("c", 2, ElementType.FLOAT16);
         engine.add(id, Ids.of(1), new float[] {0.1f, 1e-8f});
         assertThat(rows(id).vectors().row(0)).containsExactly(Float.float16ToFloat(Float.floatToFloat16(0.1f)), 0);
-        assertRefused(() -> engine.add(id, Ids.of(2), new float[] {1, 70_000}), "the value 70000.0 of row 0 is beyond float16");
-        assertRefused(() -> engine.add(id, Ids.of(2), new float[] {1, -65_520}), "the value -65520.0 of row 0 is beyond float16");
+        assertRejected(() -> engine.add(id, Ids.of(2), new float[] {1, 70_000}), "the value 70000.0 of row 0 is beyond float16");
+        assertRejected(() -> engine.add(id, Ids.of(2), new float[] {1, -65_520}), "the value -65520.0 of row 0 is beyond float16");
         engine.upsert(id, Ids.of(1), new float[] {65_519.99f, -1e-8f});
         assertThat(rows(id).vectors().row(0)).containsExactly(65_504, -0f);
     }
@@ -160,7 +160,7 @@ class EngineIT {
     void anApproximateIndexNeedsRows() {
         CollectionId id = engine.create("c");
         assertThatThrownBy(() -> engine.setIndex(id, IndexMode.parse("HNSW-L2").orElseThrow()))
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isEqualTo(new LynseError.EmptyCollection("c")));
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isEqualTo(new LynseError.EmptyCollection("c")));
         assertThat(info(id).indexMode()).isNull();
         engine.setIndex(id, IndexMode.parse("flat-l2").orElseThrow());
         engine.setIndex(id, "HNSW-L2", true);
@@ -182,14 +182,14 @@ class EngineIT {
     }
 
     @Test
-    void anIdThatIsTooLongIsRefused() {
+    void rejectsTooLongId() {
         CollectionId id = engine.create("c");
-        assertRefused(() -> engine.add(id, Ids.of(List.of(RowId.of("x".repeat(40_000)))), X), "string IDs cannot exceed 32765 bytes");
+        assertRejected(() -> engine.add(id, Ids.of(List.of(RowId.of("x".repeat(40_000)))), X), "string IDs cannot exceed 32765 bytes");
         assertThat(engine.engine().hasRow(id, RowId.of("x".repeat(40_000)))).isFalse();
     }
 
     @Test
-    void longVectorsAreStoredAndLongerOnesRefused() {
+    void acceptsMaximumDimensionAndRejectsLarger() {
         CollectionId id = engine.create("c", 16_384, ElementType.FLOAT32);
         var vector = new float[16_384];
         vector[16_383] = 3;
@@ -197,7 +197,7 @@ class EngineIT {
         assertThat(engine.engine().search(id, new Query(vector, TEN)).scores()).containsExactly(9);
         assertThatThrownBy(() -> engine.create("d", 16_385, ElementType.FLOAT32)).hasMessage("dim must be at most 16384, got 16385");
         CollectionId other = engine.create("e");
-        assertRefused(() -> engine.add(other, Ids.of(1), new float[16_385]), "vector dimension must be between 1 and 16384, got 16385");
+        assertRejected(() -> engine.add(other, Ids.of(1), new float[16_385]), "vector dimension must be between 1 and 16384, got 16385");
     }
 
     @Test
@@ -214,15 +214,15 @@ class EngineIT {
     }
 
     @Test
-    void aDroppedCollectionIsGoneAndItsIdIsNeverGivenAgain() {
+    void droppedCollectionIsGoneAndItsIdIsNotReused() {
         CollectionId first = engine.create("c");
         engine.add(first, Ids.of(1), X);
         engine.drop(first);
         engine.drop(first);
         assertThatThrownBy(() -> engine.engine().stats(first, false))
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.NotFound.class));
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.NotFound.class));
         assertThatThrownBy(() -> engine.add(first, Ids.of(1), X))
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.NotFound.class));
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.NotFound.class));
         CollectionId second = engine.create("c");
         assertThat(second).isNotEqualTo(first);
         assertThat(rows(second).size()).isZero();
@@ -233,18 +233,18 @@ class EngineIT {
 
     /** The coordinator that sent the drop was paused, and another one has since recreated the database. */
     @Test
-    void aDropThatComesLateLeavesWhatWasCreatedSince() {
+    void lateDropKeepsNewerCollections() {
         CollectionId old = engine.create("old");
-        CollectionId since = engine.create("since");
-        engine.add(since, Ids.of(1), X);
-        engine.dropDatabase("db", since.value());
+        CollectionId newer = engine.create("since");
+        engine.add(newer, Ids.of(1), X);
+        engine.dropDatabase("db", newer.value());
         assertThat(engine.engine().catalog().byId(old)).isEmpty();
         assertThat(engine.engine().catalog().databases()).containsExactly("db");
-        assertThat(rows(since).size()).isOne();
+        assertThat(rows(newer).size()).isOne();
     }
 
     @Test
-    void anEmptyCollectionAnswersNothing() {
+    void emptyCollectionReturnsEmptyResults() {
         CollectionId id = engine.create("c");
         assertThat(engine.engine().search(id, new Query(X, TEN)).size()).isZero();
         assertThat(engine.engine().batchSearch(id, Vectors.of(X, Y), TEN)).hasSize(2).allMatch(hits -> hits.size() == 0);
@@ -254,7 +254,7 @@ class EngineIT {
     }
 
     @Test
-    void whatIsNoEntryIsNotAppended() {
+    void doesNotAppendMalformedEntry() {
         var last = engine.engine().lastLsn();
         assertThatThrownBy(() -> engine.engine().submit(TestEngine.EPOCH, 99, 1, ByteBuffer.allocate(0)).join())
                 .hasCauseInstanceOf(LynseException.class)
@@ -263,19 +263,19 @@ class EngineIT {
     }
 
     @Test
-    void anEpochOlderThanTheLogsIsRefused() {
+    void rejectsEpochOlderThanTheLog() {
         engine.createDatabase("db");
         var failure = new AtomicReference<Throwable>();
-        engine.engine().submit(Epoch.NONE, EntryType.COMPACT_VALUE, 1, ByteBuffer.wrap(new byte[] {8, 1})).whenComplete((done, why) -> failure.set(why));
+        engine.engine().submit(Epoch.NONE, EntryType.COMPACT_VALUE, 1, ByteBuffer.wrap(new byte[] {8, 1})).whenComplete((done, error) -> failure.set(error));
         assertThat(failure.get()).isInstanceOfSatisfying(LynseException.class,
-                told -> assertThat(told.error()).isEqualTo(new LynseError.StaleEpoch(Epoch.NONE, TestEngine.EPOCH)));
+                thrown -> assertThat(thrown.error()).isEqualTo(new LynseError.StaleEpoch(Epoch.NONE, TestEngine.EPOCH)));
     }
 
     @Test
-    void afterClosingNothingIsTaken() {
+    void rejectsWritesAfterClose() {
         engine.close();
         assertThatThrownBy(() -> engine.createDatabase("late"))
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.Unavailable.class));
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.Unavailable.class));
         engine = new TestEngine(directory);
         assertThat(engine.engine().catalog().databases()).isEmpty();
     }
@@ -288,10 +288,10 @@ class EngineIT {
         return engine.engine().read(id, new RowSelection.Head(1000), true, true);
     }
 
-    private static void assertRefused(ThrowingCallable write, String message) {
+    private static void assertRejected(ThrowingCallable write, String message) {
         assertThatThrownBy(write)
                 .isNotInstanceOf(CompletionException.class)
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.InvalidArgument.class))
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.InvalidArgument.class))
                 .hasMessage(message);
     }
 }

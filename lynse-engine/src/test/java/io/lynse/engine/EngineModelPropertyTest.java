@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.flush.FoldLimits;
-import io.lynse.engine.flush.FoldPhase;
-import io.lynse.engine.search.CopySettings;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.flush.FlushPhase;
+import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Condition;
@@ -25,7 +25,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
 import java.io.IOException;
@@ -76,12 +76,12 @@ class EngineModelPropertyTest {
     private final NaiveCollection model = new NaiveCollection();
     private Random random = new Random(0);
     private int dimension;
-    private boolean halved;
+    private boolean float16;
     private Metric metric = Metric.IP;
     private final List<WriteRows> sent = new ArrayList<>();
-    private final List<Applied.RowsWritten> answers = new ArrayList<>();
-    private final FoldGate gate = new FoldGate();
-    private int comparedInMidFold;
+    private final List<ApplyResult.RowsWritten> results = new ArrayList<>();
+    private final FlushGate gate = new FlushGate();
+    private int comparisonsDuringFlush;
 
     static LongStream seeds() {
         Long given = Long.getLong("lynse.seed");
@@ -90,19 +90,19 @@ class EngineModelPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void answersAsTheModelDoes(long seed) {
+    void matchesReferenceModel(long seed) {
         random = new Random(seed);
         dimension = 1 + random.nextInt(40);
-        halved = seed % 2 == 0;
+        float16 = seed % 2 == 0;
         // Quantize even the smallest segments. Results must not depend on whether the quantized vectors are ready.
-        var copies = new CopySettings(1, random.nextInt(2) << 20, Duration.ZERO);
-        var folds = new FoldLimits(1 + random.nextInt(60), 1 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
+        var quantization = new QuantizationSettings(1, random.nextInt(2) << 20, Duration.ZERO);
+        var flushThresholds = new FlushThresholds(1 + random.nextInt(60), 1 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
         var settings = EngineSettings.of(temporary.resolve("node"))
-                .withFolds(folds, random.nextInt(3) == 0 ? 3_000 : 64 << 20) // some batches exceed the whole memtable budget
+                .withFlushThresholds(flushThresholds, random.nextInt(3) == 0 ? 3_000 : 64 << 20) // some batches exceed the whole memtable budget
                 .withCheckpointInterval(Duration.ofHours(1))
-                .withCopies(copies);
+                .withQuantization(quantization);
         try (var engine = new TestEngine(settings, gate)) {
-            CollectionId id = engine.create("c", random.nextBoolean() ? dimension : 0, halved ? ElementType.FLOAT16 : ElementType.FLOAT32);
+            CollectionId id = engine.create("c", random.nextBoolean() ? dimension : 0, float16 ? ElementType.FLOAT16 : ElementType.FLOAT32);
             for (int step = 0; step < STEPS; step++) {
                 step(engine, id);
                 if (random.nextInt(4) == 0) compare(engine.engine(), id);
@@ -110,7 +110,7 @@ class EngineModelPropertyTest {
             compare(engine.engine(), id);
             engine.reopen();
             compare(engine.engine(), id);
-            assertThat(comparedInMidFold).isGreaterThan(10);
+            assertThat(comparisonsDuringFlush).isGreaterThan(10);
         }
     }
 
@@ -120,8 +120,8 @@ class EngineModelPropertyTest {
             case 5, 6, 7, 8 -> write(engine, id, WriteKind.UPSERT, distinctIds(false));
             case 9, 10 -> write(engine, id, WriteKind.ADD, null);
             case 11 -> {
-                if (random.nextBoolean()) refusedAdd(engine, id);
-                else repeat(engine);
+                if (random.nextBoolean()) addExistingId(engine, id);
+                else retryEarlierWrite(engine);
             }
             case 12, 13, 14 -> mark(engine, id, true);
             case 15, 16 -> mark(engine, id, false);
@@ -134,7 +134,7 @@ class EngineModelPropertyTest {
                 engine.setIndex(id, mode);
                 metric = mode == null ? Metric.IP : mode.metric();
             }
-            case 19, 20, 21 -> holdFold(engine, id);
+            case 19, 20, 21 -> pauseFlush(engine, id);
             case 22 -> gate.open();
             default -> {
                 switch (random.nextInt(4)) {
@@ -148,10 +148,10 @@ class EngineModelPropertyTest {
     }
 
     /** Pauses a flush. The following steps run concurrently with it until one of them needs it to finish. */
-    private void holdFold(TestEngine engine, CollectionId id) {
+    private void pauseFlush(TestEngine engine, CollectionId id) {
         if (gate.isHolding()) return;
-        FoldPhase phase = FoldPhase.values()[random.nextInt(FoldPhase.values().length)];
-        gate.hold(phase, () -> write(engine, id, WriteKind.UPSERT, List.of(RowId.of(random.nextInt(400)))), () -> engine.engine().foldSoon(id));
+        FlushPhase phase = FlushPhase.values()[random.nextInt(FlushPhase.values().length)];
+        gate.hold(phase, () -> write(engine, id, WriteKind.UPSERT, List.of(RowId.of(random.nextInt(400)))), () -> engine.engine().requestFlush(id));
         compare(engine.engine(), id);
     }
 
@@ -167,52 +167,52 @@ class EngineModelPropertyTest {
         }
         FieldBlock block = anyFields ? FieldBlock.of(fields) : FieldBlock.NONE;
         Ids given = ids == null ? null : Ids.of(ids);
-        boolean sentAsHalves = random.nextInt(4) == 0;
-        Vectors sentVectors = sentAsHalves ? RandomRows.halves(vectors) : Vectors.of(vectors);
+        boolean sentAsFloat16 = random.nextInt(4) == 0;
+        Vectors sentVectors = sentAsFloat16 ? RandomRows.toFloat16(vectors) : Vectors.of(vectors);
         var batch = random.nextBoolean()
                 ? new RowBatch(kind, sentVectors, given, block)
                 : new RowBatch(kind, sentVectors, given, block, random.ints(count, 0, 1000).toArray());
         WriteRows entry = engine.entry(id, batch);
-        var written = (Applied.RowsWritten) engine.apply(EntryType.WRITE_ROWS, entry);
+        var written = (ApplyResult.RowsWritten) engine.apply(EntryType.WRITE_ROWS, entry);
         sent.add(entry);
-        answers.add(written);
+        results.add(written);
         List<RowId> expected = ids != null ? ids : LongStream.rangeClosed(1, count).mapToObj(i -> RowId.of(model.maxId() + i)).toList();
         assertThat(written.ids().toList()).isEqualTo(expected);
         for (int row = 0; row < count; row++) {
             float[] stored = vectors[row].clone();
-            for (int i = 0; (halved || sentAsHalves) && i < stored.length; i++) stored[i] = Float.float16ToFloat(Float.floatToFloat16(stored[i]));
-            model.upsert(expected.get(row), stored, fields.get(row), new OrderStamp(entry.getStamps().getClock(), batch.place(row)));
+            for (int i = 0; (float16 || sentAsFloat16) && i < stored.length; i++) stored[i] = Float.float16ToFloat(Float.floatToFloat16(stored[i]));
+            model.upsert(expected.get(row), stored, fields.get(row), new OrderStamp(entry.getStamps().getClock(), batch.position(row)));
         }
     }
 
     /** Retries an earlier write, which must change nothing regardless of later writes. */
-    private void repeat(TestEngine engine) {
+    private void retryEarlierWrite(TestEngine engine) {
         if (sent.isEmpty()) return;
         int which = random.nextInt(sent.size());
         Lsn before = engine.engine().lastLsn();
-        assertThat(engine.apply(EntryType.WRITE_ROWS, sent.get(which))).isEqualTo(answers.get(which));
+        assertThat(engine.apply(EntryType.WRITE_ROWS, sent.get(which))).isEqualTo(results.get(which));
         assertThat(engine.engine().lastLsn()).isEqualTo(before);
         // Append the duplicate directly, as it could arrive from another member's log.
         engine.engine().log().append(before.next(), TestEngine.EPOCH, EntryType.WRITE_ROWS_VALUE, 1, sent.get(which).toByteString().asReadOnlyByteBuffer());
         await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> engine.engine().appliedLsn().equals(before.next()));
     }
 
-    private void refusedAdd(TestEngine engine, CollectionId id) {
+    private void addExistingId(TestEngine engine, CollectionId id) {
         if (model.rows.isEmpty()) return;
-        RowId taken = anyStored();
+        RowId existing = anyStored();
         var ids = new ArrayList<>(distinctIds(true));
-        ids.remove(taken);
-        ids.add(random.nextInt(ids.size() + 1), taken);
+        ids.remove(existing);
+        ids.add(random.nextInt(ids.size() + 1), existing);
         var vectors = Stream.generate(this::vector).limit(ids.size()).toArray(float[][]::new);
         assertThatThrownBy(() -> engine.add(id, Ids.of(ids), vectors))
                 .isInstanceOf(LynseException.class)
-                .hasMessage("external id " + taken + " already exists");
+                .hasMessage("external id " + existing + " already exists");
     }
 
     private void mark(TestEngine engine, CollectionId id, boolean deleted) {
         var ids = new LinkedHashSet<>(distinctIds(false));
         if (!model.rows.isEmpty()) ids.add(anyStored());
-        engine.mark(id, Ids.of(List.copyOf(ids)), deleted);
+        engine.setDeleted(id, Ids.of(List.copyOf(ids)), deleted);
         ids.forEach(row -> model.mark(row, deleted));
     }
 
@@ -226,7 +226,7 @@ class EngineModelPropertyTest {
     }
 
     private void compare(Engine engine, CollectionId id) {
-        if (gate.isHolding()) comparedInMidFold++;
+        if (gate.isHolding()) comparisonsDuringFlush++;
         var stats = engine.stats(id, true);
         assertThat(stats.rows()).isEqualTo(model.rows.size());
         assertThat(stats.tombstones()).isEqualTo(model.deleted().size());
@@ -241,53 +241,53 @@ class EngineModelPropertyTest {
 
         List<NaiveCollection.Row> ordered = model.inOrder();
         int n = random.nextInt(ordered.size() + 3);
-        Comparison.same(engine.read(id, new RowSelection.Head(n), true, true), ordered.subList(0, Math.min(n, ordered.size())));
-        Comparison.same(engine.read(id, new RowSelection.Tail(n), true, true), ordered.subList(Math.max(0, ordered.size() - n), ordered.size()));
-        Comparison.same(engine.read(id, new RowSelection.Deleted(), true, true), model.deleted());
+        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Head(n), true, true), ordered.subList(0, Math.min(n, ordered.size())));
+        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Tail(n), true, true), ordered.subList(Math.max(0, ordered.size() - n), ordered.size()));
+        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Deleted(), true, true), model.deleted());
 
-        List<RowId> asked = distinctIds(false);
-        for (int i = 0; i < 60 && !ordered.isEmpty(); i++) asked.add(anyStored());
-        asked = asked.stream().distinct().toList();
-        Comparison.same(engine.read(id, new RowSelection.ById(Ids.of(asked)), true, true), found(asked));
-        Comparison.bare(engine.read(id, new RowSelection.ById(Ids.of(asked)), false, false), found(asked));
-        Comparison.bare(engine.read(id, new RowSelection.Head(n), false, false), ordered.subList(0, Math.min(n, ordered.size())));
-        for (RowId row : asked) assertThat(engine.hasRow(id, row)).isEqualTo(model.has(row));
+        List<RowId> requested = distinctIds(false);
+        for (int i = 0; i < 60 && !ordered.isEmpty(); i++) requested.add(anyStored());
+        requested = requested.stream().distinct().toList();
+        ModelAssertions.assertMatches(engine.read(id, new RowSelection.ById(Ids.of(requested)), true, true), found(requested));
+        ModelAssertions.assertIdsAndStampsMatch(engine.read(id, new RowSelection.ById(Ids.of(requested)), false, false), found(requested));
+        ModelAssertions.assertIdsAndStampsMatch(engine.read(id, new RowSelection.Head(n), false, false), ordered.subList(0, Math.min(n, ordered.size())));
+        for (RowId row : requested) assertThat(engine.hasRow(id, row)).isEqualTo(model.has(row));
         if (dimension > 0 && !model.rows.isEmpty()) compareSearch(engine, id);
         compareFiltered(engine, id);
-        ModelSum.same(engine, id, model);
+        ModelChecksum.assertMatches(engine, id, model);
     }
 
-    private List<NaiveCollection.Row> found(List<RowId> asked) {
-        return asked.stream().filter(model::has).map(model.rows::get).toList();
+    private List<NaiveCollection.Row> found(List<RowId> requested) {
+        return requested.stream().filter(model::has).map(model.rows::get).toList();
     }
 
     private void compareSearch(Engine engine, CollectionId id) {
         var queries = Stream.generate(this::vector).limit(1 + random.nextInt(12)).toArray(float[][]::new);
         var options = new Query.Options(random.nextInt(30), true, 0);
         List<Hits> batch = engine.batchSearch(id, Vectors.of(queries), options);
-        for (int q = 0; q < queries.length; q++) Comparison.same(batch.get(q), model, metric, queries[q], options);
-        Comparison.same(engine.search(id, new Query(queries[0], options)), model, metric, queries[0], options);
+        for (int q = 0; q < queries.length; q++) ModelAssertions.assertMatches(batch.get(q), model, metric, queries[q], options);
+        ModelAssertions.assertMatches(engine.search(id, new Query(queries[0], options)), model, metric, queries[0], options);
         if (model.live().isEmpty()) return;
         List<NaiveCollection.Row> live = model.live();
-        float threshold = Comparison.score(metric, queries[0], live.get(random.nextInt(live.size())).vector());
+        float threshold = ModelAssertions.score(metric, queries[0], live.get(random.nextInt(live.size())).vector());
         var range = new Query.Options(1000, false, 0, OptionalDouble.of(threshold));
-        Comparison.same(engine.search(id, new Query(queries[0], range)), model, metric, queries[0], range);
+        ModelAssertions.assertMatches(engine.search(id, new Query(queries[0], range)), model, metric, queries[0], range);
     }
 
     /** Compares filtered reads and searches. They cover rows in every part of the view, including rows changed since the filter last ran. */
     private void compareFiltered(Engine engine, CollectionId id) {
         String text = List.copyOf(CONDITIONS.keySet()).get(random.nextInt(CONDITIONS.size()));
-        Predicate<Map<String, @Nullable Object>> means = Objects.requireNonNull(CONDITIONS.get(text));
+        Predicate<Map<String, @Nullable Object>> predicate = Objects.requireNonNull(CONDITIONS.get(text));
         var selected = model.copy();
-        selected.rows.values().removeIf(row -> !means.test(row.fields().toMap()));
+        selected.rows.values().removeIf(row -> !predicate.test(row.fields().toMap()));
         var where = new Condition(text);
-        Comparison.same(engine.read(id, new RowSelection.Where(where), true, true), selected.inOrder());
-        Comparison.bare(engine.read(id, new RowSelection.Where(where), false, false), selected.inOrder());
+        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Where(where), true, true), selected.inOrder());
+        ModelAssertions.assertIdsAndStampsMatch(engine.read(id, new RowSelection.Where(where), false, false), selected.inOrder());
         if (dimension == 0 || model.rows.isEmpty()) return;
         var queries = Stream.generate(this::vector).limit(1 + random.nextInt(5)).toArray(float[][]::new);
         Query.Options options = new Query.Options(random.nextInt(30), true, 0).where(where);
         List<Hits> batch = engine.batchSearch(id, Vectors.of(queries), options);
-        for (int q = 0; q < queries.length; q++) Comparison.same(batch.get(q), selected, metric, queries[q], options);
+        for (int q = 0; q < queries.length; q++) ModelAssertions.assertMatches(batch.get(q), selected, metric, queries[q], options);
     }
 
     private float[] vector() {

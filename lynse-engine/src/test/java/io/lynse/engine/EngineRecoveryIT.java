@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -12,7 +12,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
-import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.v1.CreateCollection;
 import java.io.IOException;
@@ -38,14 +38,14 @@ class EngineRecoveryIT {
     Path temporary;
 
     @Test
-    void everythingAcknowledgedIsThereAfterACrash() throws IOException {
+    void acknowledgedWritesSurviveCrash() throws IOException {
         Path copy = temporary.resolve("copy");
         CollectionId id;
         try (var engine = new TestEngine(temporary.resolve("node"))) {
             id = engine.create("c");
             engine.bulkAdd(id, X, X, X);
             engine.engine().checkpoint();
-            engine.mark(id, Ids.of(1), true);
+            engine.setDeleted(id, Ids.of(1), true);
             engine.bulkAdd(id, X);
             engine.createDatabase("second");
             LiveCopy.of(temporary.resolve("node"), copy);
@@ -75,7 +75,7 @@ class EngineRecoveryIT {
 
     /** Ids come from the cluster metadata, and a collection that was declared later may be created first. */
     @Test
-    void aCollectionThatWasOvertakenIsCreatedOverRestartsAndOnlyOnce() {
+    void skippedCollectionIdIsUsableOnceAcrossRestarts() {
         try (var engine = new TestEngine(temporary)) {
             engine.createDatabase("db");
             create(engine, 5, "later");
@@ -107,7 +107,7 @@ class EngineRecoveryIT {
             engine.drop(id);
             engine.drop(engine.create("passing"));
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(node.resolve("collections/2")));
-            assertThat(folder(node, id)).doesNotExist();
+            assertThat(collectionDirectory(node, id)).doesNotExist();
             LiveCopy.of(node, copy);
         }
         try (var engine = Engine.open(EngineSettings.of(copy))) {
@@ -118,23 +118,23 @@ class EngineRecoveryIT {
         try (var engine = Engine.open(EngineSettings.of(temporary.resolve("before")))) {
             assertThat(engine.catalog().collections()).isEmpty();
             engine.checkpoint();
-            assertThat(folder(temporary.resolve("before"), id)).doesNotExist();
+            assertThat(collectionDirectory(temporary.resolve("before"), id)).doesNotExist();
         }
     }
 
     /** After the drop, the catalog on disk is ahead of every collection. */
     @Test
-    void aDropWritesTheCatalogAndOtherCollectionsLoseNothingByThat() throws IOException {
+    void catalogWriteOnDropLosesNoRowsOfOtherCollections() throws IOException {
         Path node = temporary.resolve("node");
         try (var engine = new TestEngine(node)) {
             CollectionId kept = engine.create("kept");
             engine.bulkAdd(kept, X);
             engine.engine().checkpoint();
             engine.bulkAdd(kept, X);
-            engine.mark(kept, Ids.of(0), true);
+            engine.setDeleted(kept, Ids.of(0), true);
             CollectionId dropped = engine.create("dropped");
             engine.drop(dropped);
-            await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(folder(node, dropped)));
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(collectionDirectory(node, dropped)));
             LiveCopy.of(node, temporary.resolve("copy"));
             try (var copied = Engine.open(EngineSettings.of(temporary.resolve("copy")))) {
                 assertThat(copied.search(kept, ALL).ids()).isEqualTo(Ids.of(1));
@@ -144,7 +144,7 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void foldersOfNoCollectionAreRemoved() throws IOException {
+    void deletesOrphanedCollectionDirectories() throws IOException {
         new TestEngine(temporary).close();
         Files.createDirectories(temporary.resolve("collections/77"));
         Files.writeString(temporary.resolve("collections/77/segments_1"), "left by a crash");
@@ -153,7 +153,7 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void oneDamagedCollectionKeepsNoOtherFromOpening() throws IOException {
+    void corruptCollectionDoesNotBlockOthers() throws IOException {
         CollectionId bad;
         CollectionId good;
         try (var engine = new TestEngine(temporary)) {
@@ -163,9 +163,9 @@ class EngineRecoveryIT {
             engine.bulkAdd(good, X);
             engine.engine().checkpoint(); // close takes a second checkpoint, which records the first Lucene commit in the catalog
         }
-        delete(folder(temporary, bad));
+        delete(collectionDirectory(temporary, bad));
         try (var engine = new TestEngine(temporary)) {
-            assertUnavailable(() -> engine.engine().search(bad, ALL), folder(temporary, bad) + " cannot be used: they are missing");
+            assertUnavailable(() -> engine.engine().search(bad, ALL), collectionDirectory(temporary, bad) + " cannot be used: they are missing");
             assertUnavailable(() -> engine.bulkAdd(bad, X), "they are missing");
             assertThat(engine.engine().search(good, ALL).size()).isEqualTo(1);
             engine.bulkAdd(good, X);
@@ -186,17 +186,17 @@ class EngineRecoveryIT {
             id = engine.create("c");
             engine.bulkAdd(id, X, X);
         }
-        try (Stream<Path> files = Files.list(folder(temporary, id))) {
+        try (Stream<Path> files = Files.list(collectionDirectory(temporary, id))) {
             Path vectors = files.filter(file -> file.toString().endsWith(".vec")).findFirst().orElseThrow();
             Files.write(vectors, new byte[3], StandardOpenOption.TRUNCATE_EXISTING);
         }
         try (var engine = new TestEngine(temporary)) {
-            assertUnavailable(() -> engine.engine().search(id, ALL), folder(temporary, id) + " cannot be used");
+            assertUnavailable(() -> engine.engine().search(id, ALL), collectionDirectory(temporary, id) + " cannot be used");
         }
     }
 
     @Test
-    void largeFilesAreVerifiedBesideTheAnswers() throws IOException {
+    void verifiesLargeFilesInBackground() throws IOException {
         CollectionId good;
         CollectionId bad;
         try (var engine = new TestEngine(temporary)) {
@@ -205,8 +205,8 @@ class EngineRecoveryIT {
             engine.bulkAdd(good, X, X);
             engine.bulkAdd(bad, X, X);
         }
-        flipInVectors(bad);
-        try (var engine = new TestEngine(EngineSettings.of(temporary).withVerifyAtOnceBytes(0))) {
+        flipBitInVectorFile(bad);
+        try (var engine = new TestEngine(EngineSettings.of(temporary).withVerifyOnOpenBytes(0))) {
             await().until(() -> engine.engine().health().verifying().isEmpty() || engine.engine().health().verifying().equals(List.of(bad)));
             await().untilAsserted(() -> assertUnavailable(() -> engine.engine().search(bad, ALL), "checksum failed"));
             assertThat(engine.engine().search(good, ALL).ids()).isEqualTo(Ids.of(0, 1));
@@ -215,19 +215,19 @@ class EngineRecoveryIT {
 
     /** Corruption can also occur while the node is running. */
     @Test
-    void aRowThatIsNotWhatWasWrittenIsNotReturned() throws IOException {
+    void neverReturnsCorruptRow() throws IOException {
         try (var engine = new TestEngine(temporary)) {
             CollectionId id = engine.create("c");
             engine.bulkAdd(id, X, X);
             engine.engine().checkpoint();
-            flipInVectors(id);
+            flipBitInVectorFile(id);
             assertUnavailable(() -> engine.engine().read(id, new RowSelection.Head(9), true, true), "is not what its hash says");
             assertUnavailable(() -> engine.engine().search(id, ALL), "is not what its hash says");
         }
     }
 
-    private void flipInVectors(CollectionId id) throws IOException {
-        try (Stream<Path> files = Files.list(folder(temporary, id));
+    private void flipBitInVectorFile(CollectionId id) throws IOException {
+        try (Stream<Path> files = Files.list(collectionDirectory(temporary, id));
                 var vectors = FileChannel.open(
                         files.filter(file -> file.toString().endsWith(".vec")).findFirst().orElseThrow(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long inTheLastVector = vectors.size() - 16 - 3;
@@ -238,15 +238,15 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void aFoldThatFailsMakesTheCollectionUnavailableAndLosesNothing() throws IOException {
-        try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFoldRows(10))) {
+    void failedFlushMakesCollectionUnavailableWithoutDataLoss() throws IOException {
+        try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(10))) {
             CollectionId bad = engine.create("bad");
             CollectionId good = engine.create("good");
             engine.bulkAdd(bad, X, X);
             engine.engine().checkpoint();
-            Path folder = folder(temporary.resolve("node"), bad);
-            Path away = temporary.resolve("away");
-            Files.move(folder, away);
+            Path collectionDirectory = collectionDirectory(temporary.resolve("node"), bad);
+            Path moved = temporary.resolve("away");
+            Files.move(collectionDirectory, moved);
             engine.bulkAdd(bad, X); // in the memtable: acknowledged and visible without any file
             assertThat(engine.engine().search(bad, ALL).ids()).isEqualTo(Ids.of(0, 1, 2));
             engine.engine().checkpoint();
@@ -255,8 +255,8 @@ class EngineRecoveryIT {
             engine.bulkAdd(good, X);
             assertThat(engine.engine().search(good, ALL).size()).isEqualTo(1);
             engine.engine().checkpoint();
-            delete(folder);
-            Files.move(away, folder);
+            delete(collectionDirectory);
+            Files.move(moved, collectionDirectory);
             engine.reopen();
             assertThat(engine.engine().search(bad, ALL).ids()).isEqualTo(Ids.of(0, 1, 2));
             assertThat(engine.engine().search(good, ALL).size()).isEqualTo(1);
@@ -264,41 +264,41 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void aFoldThatFailsInTheBackgroundLosesNothing() throws IOException {
-        try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFoldRows(2))) {
+    void failedBackgroundFlushLosesNoData() throws IOException {
+        try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(2))) {
             CollectionId id = engine.create("c");
             engine.engine().checkpoint();
-            Path folder = folder(temporary.resolve("node"), id);
-            Files.move(folder, temporary.resolve("away"));
+            Path collectionDirectory = collectionDirectory(temporary.resolve("node"), id);
+            Files.move(collectionDirectory, temporary.resolve("away"));
             engine.bulkAdd(id, X, X, X);
             await().untilAsserted(() -> assertUnavailable(() -> engine.engine().search(id, ALL), "collection " + id + " is unavailable"));
-            delete(folder);
-            Files.move(temporary.resolve("away"), folder);
+            delete(collectionDirectory);
+            Files.move(temporary.resolve("away"), collectionDirectory);
             engine.reopen();
             assertThat(engine.engine().search(id, ALL).ids()).isEqualTo(Ids.of(0, 1, 2));
         }
     }
 
     @Test
-    void anEntryThatNeedsAFoldThatFailsIsUnknownAndThereAfterwards() throws IOException {
+    void entryWhoseFlushFailsHasUnknownOutcomeAndIsReplayed() throws IOException {
         try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")))) {
             CollectionId id = engine.create("c");
             engine.engine().checkpoint();
-            Path folder = folder(temporary.resolve("node"), id);
-            Files.move(folder, temporary.resolve("away"));
+            Path collectionDirectory = collectionDirectory(temporary.resolve("node"), id);
+            Files.move(collectionDirectory, temporary.resolve("away"));
             engine.bulkAdd(id, X, X, X);
-            engine.mark(id, Ids.of(1), true);
+            engine.setDeleted(id, Ids.of(1), true);
             assertThatThrownBy(() -> engine.compact(id))
-                    .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
-            delete(folder);
-            Files.move(temporary.resolve("away"), folder);
+                    .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+            delete(collectionDirectory);
+            Files.move(temporary.resolve("away"), collectionDirectory);
             engine.reopen();
             assertThat(engine.engine().stats(id, false).rows()).isEqualTo(2);
         }
     }
 
     @Test
-    void aDamagedCatalogQuarantinesTheCopy() throws IOException {
+    void corruptCatalogQuarantinesTheNode() throws IOException {
         new TestEngine(temporary).close();
         Path catalog = temporary.resolve("catalog");
         byte[] content = Files.readAllBytes(catalog);
@@ -313,7 +313,7 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void aDamagedLogQuarantinesTheCopy() throws IOException {
+    void corruptLogQuarantinesTheNode() throws IOException {
         try (var engine = new TestEngine(temporary)) {
             engine.bulkAdd(engine.create("c"), X);
         }
@@ -325,7 +325,7 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void aLogThatIsGoneQuarantinesTheCopy() throws IOException {
+    void missingLogQuarantinesTheNode() throws IOException {
         try (var engine = new TestEngine(temporary)) {
             engine.bulkAdd(engine.create("c"), X);
         }
@@ -335,9 +335,9 @@ class EngineRecoveryIT {
 
     /** Without a catalog every collection directory would look orphaned, and orphans are deleted. */
     @Test
-    void aLostCatalogCostsNoCollectionItsFiles() throws IOException {
+    void missingCatalogDoesNotDeleteCollectionFiles() throws IOException {
         CollectionId id;
-        try (var engine = new TestEngine(EngineSettings.of(temporary), LogSettings.DEFAULT.withSegmentBytes(1 << 21), FoldObserver.NONE)) {
+        try (var engine = new TestEngine(EngineSettings.of(temporary), LogSettings.DEFAULT.withSegmentBytes(1 << 21), FlushObserver.NONE)) {
             id = engine.create("c");
             for (int i = 0; i < 40; i++) engine.bulkAdd(id, new float[16_384], new float[16_384]); // more than one log segment
         }
@@ -354,7 +354,7 @@ class EngineRecoveryIT {
     private void assertQuarantined(String... reason) {
         try (Engine engine = Engine.open(EngineSettings.of(temporary))) {
             assertThat(engine.quarantine()).contains(reason);
-            assertThat(engine.health().trouble()).isEqualTo(engine.quarantine());
+            assertThat(engine.health().fatalFailure()).isEqualTo(engine.quarantine());
             var id = new CollectionId(1);
             assertUnavailable(() -> engine.search(id, ALL), reason[0]);
             assertUnavailable(engine::catalog, reason[0]);
@@ -364,22 +364,22 @@ class EngineRecoveryIT {
     }
 
     @Test
-    void aDirectoryInUseIsNamedAndTheFirstOwnerGoesOn() {
+    void rejectsSecondOpenOfDirectoryInUse() {
         try (var engine = new TestEngine(temporary)) {
-            assertThatThrownBy(() -> new TestEngine(temporary)).isInstanceOf(EngineOpenException.class).hasMessageContainingAll(temporary.toString(), "in use");
+            assertThatThrownBy(() -> new TestEngine(temporary)).isInstanceOf(StorageOpenException.class).hasMessageContainingAll(temporary.toString(), "in use");
             CollectionId id = engine.create("c");
             engine.bulkAdd(id, X);
             assertThat(engine.engine().hasRow(id, RowId.of(0))).isTrue();
         }
     }
 
-    private static Path folder(Path node, CollectionId id) {
+    private static Path collectionDirectory(Path node, CollectionId id) {
         return node.resolve("collections").resolve(id.toString());
     }
 
     private static void assertUnavailable(org.assertj.core.api.ThrowableAssert.ThrowingCallable call, String reason) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.Unavailable.class))
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.Unavailable.class))
                 .hasMessageContaining(reason);
     }
 

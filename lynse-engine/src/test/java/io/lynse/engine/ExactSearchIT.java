@@ -45,10 +45,10 @@ class ExactSearchIT {
                 Vectors part = set.rows(from, Math.min(from + 1_000, set.base().count()));
                 engine.write(id, new RowBatch(WriteKind.ADD, part, null, FieldBlock.NONE));
             }
-            List<Hits> answers = engine.engine().batchSearch(id, set.queries(), new Query.Options(k, false, 0));
+            List<Hits> results = engine.engine().batchSearch(id, set.queries(), new Query.Options(k, false, 0));
             long found = 0;
-            for (int query = 0; query < answers.size(); query++) found += EmbeddingSet.overlap(answers.get(query).ids(), set.nearest(query, k), k);
-            return (double) found / answers.size() / k;
+            for (int query = 0; query < results.size(); query++) found += EmbeddingSet.overlap(results.get(query).ids(), set.nearest(query, k), k);
+            return (double) found / results.size() / k;
         }
     }
 
@@ -69,7 +69,7 @@ class ExactSearchIT {
         }
         var query = new float[base.length];
         for (int i = 0; i < query.length; i++) query[i] = (float) random.nextGaussian();
-        try (var engine = new TestEngine(EngineSettings.of(directory).withFoldRows(100))) {
+        try (var engine = new TestEngine(EngineSettings.of(directory).withFlushRows(100))) {
             CollectionId id = engine.create("c", 0, ElementType.FLOAT32);
             engine.setIndex(id, mode, false);
             engine.bulkAdd(id, rows);
@@ -102,7 +102,7 @@ class ExactSearchIT {
     }
 
     @Test
-    void hugeComponentsOverflowNothingButTheirScore() {
+    void hugeComponentsOverflowOnlyTheirOwnScore() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = engine.create("c", 0, ElementType.FLOAT32);
             engine.bulkAdd(id, new float[] {3e38f, -3e38f, 1}, new float[] {1, 2, 3}, new float[] {-3e38f, 3e38f, 5});
@@ -114,7 +114,7 @@ class ExactSearchIT {
 
     /** In float32, a partial sum of the second row overflows to negative infinity and stays there. */
     @Test
-    void sumsThatOverflowOnTheirWayDropNoRow() {
+    void intermediateOverflowDropsNoRow() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = engine.create("c", 0, ElementType.FLOAT32);
             engine.bulkAdd(id, new float[] {-1e38f, 0}, new float[] {-2e38f, 2.5e38f});
@@ -125,7 +125,7 @@ class ExactSearchIT {
 
     /** The norm of the second vector exceeds the float32 range. */
     @Test
-    void theLongestVectorsAreFoundByTheirDirection() {
+    void cosineFindsVectorWhoseNormOverflows() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = engine.create("c", 0, ElementType.FLOAT32);
             engine.setIndex(id, "FLAT-COS", true);

@@ -56,7 +56,7 @@ class HnswDeletionsIT {
 
     @AfterEach
     void restore() {
-        engine.mark(id, Ids.range(0, ROWS), false);
+        engine.setDeleted(id, Ids.range(0, ROWS), false);
     }
 
     @AfterAll
@@ -67,43 +67,43 @@ class HnswDeletionsIT {
     /**
      * Deletes random rows.
      *
-     * @param share the percentage of rows to delete
-     * @param folded whether the deletions are flushed to Lucene or only in the memtable
+     * @param percent the percentage of rows to delete
+     * @param flushed whether the deletions are flushed to Lucene or only in the memtable
      */
     @ParameterizedTest(name = "{0}% deleted, flushed: {1}")
     @CsvSource({"50, true", "80, true", "90, true", "93, true", "99, true", "90, false", "99, false"})
-    void holdsWhenRowsGoAtRandom(int share, boolean folded) {
-        var random = new Random(share);
-        holds(LongStream.range(0, ROWS).filter(row -> random.nextInt(100) < share).toArray(), folded);
+    void keepsRecallAfterRandomDeletions(int percent, boolean flushed) {
+        var random = new Random(percent);
+        deleteAndAssertRecall(LongStream.range(0, ROWS).filter(row -> random.nextInt(100) < percent).toArray(), flushed);
     }
 
     /** Deletes the rows nearest to one point, which may include the graph's entry point. */
     @ParameterizedTest(name = "{0}% deleted")
     @ValueSource(ints = {30, 60, 80, 90, 93, 99})
-    void holdsWhenAWholeRegionGoes(int share) {
-        holds(IntStream.range(0, ROWS).boxed().sorted(Comparator.comparingDouble(row -> distance(VECTORS[0], VECTORS[row]))).limit((long) ROWS * share / 100)
+    void keepsRecallAfterDeletingARegion(int percent) {
+        deleteAndAssertRecall(IntStream.range(0, ROWS).boxed().sorted(Comparator.comparingDouble(row -> distance(VECTORS[0], VECTORS[row]))).limit((long) ROWS * percent / 100)
                 .mapToLong(row -> row).sorted().toArray(), true);
     }
 
-    private static void holds(long[] gone, boolean folded) {
-        engine.mark(id, Ids.of(gone), true);
-        if (folded) engine.engine().checkpoint();
+    private static void deleteAndAssertRecall(long[] deleted, boolean flushed) {
+        engine.setDeleted(id, Ids.of(deleted), true);
+        if (flushed) engine.engine().checkpoint();
         assertThat(engine.engine().indexState(id).linked()).as("the graph is kept").isEqualTo(ROWS);
-        int live = ROWS - gone.length;
+        int live = ROWS - deleted.length;
         for (int k : new int[] {K, live / 20, live / 2, live, live + 1}) {
             assertThat(engine.engine().search(id, new Query(VECTORS[1], new Query.Options(k, false, 0))).size()).as("hits for k = %d", k).isEqualTo(Math.min(k, live));
         }
-        assertThat(recall(gone)).isGreaterThanOrEqualTo(RECALL_MIN);
+        assertThat(recall(deleted)).isGreaterThanOrEqualTo(RECALL_MIN);
     }
 
     /** A search with a threshold is always exact, so it provides the ground truth. */
-    private static double recall(long[] gone) {
+    private static double recall(long[] deleted) {
         var exact = new Query.Options(K, false, 0, OptionalDouble.of(1e30));
         int found = 0;
         for (int q = 0; q < QUERIES; q++) {
             float[] query = near(VECTORS[q * (ROWS / QUERIES)]);
             Ids near = engine.engine().search(id, new Query(query, new Query.Options(K, false, 0))).ids();
-            assertThat(IntStream.range(0, K).mapToLong(near::intAt)).noneMatch(row -> Arrays.binarySearch(gone, row) >= 0);
+            assertThat(IntStream.range(0, K).mapToLong(near::intAt)).noneMatch(row -> Arrays.binarySearch(deleted, row) >= 0);
             found += (int) EmbeddingSet.overlap(near, engine.engine().search(id, new Query(query, exact)).ids(), K);
         }
         return (double) found / QUERIES / K;

@@ -92,7 +92,7 @@ class HnswDuplicatesIT {
     void duplicatesSurviveDeletionsMergesAndARestart() {
         create("HNSW-L2", ElementType.FLOAT32, 64, this::mixed);
         // The rows were written in descending order, so the largest ids are the representatives.
-        engine.mark(id, Ids.of(0, 1, ROWS - 8, ROWS - 7), true);
+        engine.setDeleted(id, Ids.of(0, 1, ROWS - 8, ROWS - 7), true);
         engine.upsert(id, Ids.of(8, 9), point(), point());
         assertFirstDuplicatesAre(16);
         engine.compact(id);

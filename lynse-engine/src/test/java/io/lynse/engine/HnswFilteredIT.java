@@ -42,14 +42,14 @@ class HnswFilteredIT {
 
     private static final int K = 10;
     private static final int BEAM = 64;
-    private static final int NARROW = 5;
+    private static final int NARROW_BEAM = 5;
     private static final int QUERIES = 200;
 
     @TempDir
     Path directory;
 
     @Test
-    void findsTheNearestOfHalfAndOfATenthOfTheRows() throws IOException {
+    void keepsRecallWhenFilterSelectsHalfOrATenth() throws IOException {
         EmbeddingSet set = EmbeddingSet.sample();
         CollectionId id;
         try (var engine = new TestEngine(directory)) {
@@ -58,42 +58,42 @@ class HnswFilteredIT {
                 List<@Nullable Fields> rows = LongStream.range(at, at + 1_000).<@Nullable Fields>mapToObj(row -> Fields.of(Map.of("row", row))).toList();
                 engine.write(id, new RowBatch(WriteKind.ADD, set.rows(at, at + 1_000), null, FieldBlock.of(rows)));
             }
-            var setting = IndexSetting.newBuilder().setMode("HNSW-L2").setParameters(IndexParameters.newBuilder().setEfSearch(NARROW));
+            var setting = IndexSetting.newBuilder().setMode("HNSW-L2").setParameters(IndexParameters.newBuilder().setEfSearch(NARROW_BEAM));
             engine.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(setting).build());
             assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo(set.base().count());
-            assertThat(walked(engine.engine(), id, set)).as("recall with a beam too narrow to find every neighbor").isBetween(0.5, 0.999);
+            assertThat(narrowBeamRecall(engine.engine(), id, set)).as("recall with a beam too narrow to find every neighbor").isBetween(0.5, 0.999);
         }
         try (DirectoryReader reader = DirectoryReader.open(FSDirectory.open(directory.resolve("collections").resolve(id.toString())))) {
             LeafReader segment = reader.leaves().getFirst().reader();
             assertThat(segment.maxDoc()).as("all rows are in one graph").isEqualTo(set.base().count());
-            for (int share : new int[] {2, 10}) assertThat(recall(segment, set, share)).as("filter selects one row in " + share).isGreaterThanOrEqualTo(0.95);
+            for (int stride : new int[] {2, 10}) assertThat(recall(segment, set, stride)).as("filter selects one row in " + stride).isGreaterThanOrEqualTo(0.95);
         }
     }
 
     /** Returns the recall with a beam so narrow that the search traverses the graph instead of scanning. Also asserts that all hits match the filter. */
-    private static double walked(Engine engine, CollectionId id, EmbeddingSet set) {
+    private static double narrowBeamRecall(Engine engine, CollectionId id, EmbeddingSet set) {
         var where = new Condition("row >= 2500");
-        Query.Options walking = new Query.Options(NARROW, false, NARROW).where(where);
-        Query.Options exact = new Query.Options(NARROW, false, 0, OptionalDouble.of(1e30)).where(where);
+        Query.Options approximate = new Query.Options(NARROW_BEAM, false, NARROW_BEAM).where(where);
+        Query.Options exact = new Query.Options(NARROW_BEAM, false, 0, OptionalDouble.of(1e30)).where(where);
         long found = 0;
         for (int q = 0; q < QUERIES; q++) {
-            Ids near = engine.search(id, new Query(set.queries().row(q), walking)).ids();
-            assertThat(near.toList()).hasSize(NARROW).allMatch(row -> row instanceof RowId.IntId(long value) && value >= 2_500);
-            found += EmbeddingSet.overlap(near, engine.search(id, new Query(set.queries().row(q), exact)).ids(), NARROW);
+            Ids near = engine.search(id, new Query(set.queries().row(q), approximate)).ids();
+            assertThat(near.toList()).hasSize(NARROW_BEAM).allMatch(row -> row instanceof RowId.IntId(long value) && value >= 2_500);
+            found += EmbeddingSet.overlap(near, engine.search(id, new Query(set.queries().row(q), exact)).ids(), NARROW_BEAM);
         }
-        return (double) found / QUERIES / NARROW;
+        return (double) found / QUERIES / NARROW_BEAM;
     }
 
-    private static double recall(LeafReader segment, EmbeddingSet set, int share) throws IOException {
+    private static double recall(LeafReader segment, EmbeddingSet set, int stride) throws IOException {
         var selected = new FixedBitSet(segment.maxDoc());
-        for (int doc = 0; doc < segment.maxDoc(); doc += share) selected.set(doc);
+        for (int doc = 0; doc < segment.maxDoc(); doc += stride) selected.set(doc);
         float[][] vectors = vectors(segment);
         long found = 0;
         for (int q = 0; q < QUERIES; q++) {
             float[] query = set.queries().row(q);
-            int[] walked = Objects.requireNonNull(GraphSearch.candidates(segment, query, share == 2 ? BEAM : BEAM / 4, K, selected, selected.cardinality()));
-            assertThat(IntStream.of(walked)).allMatch(selected::get);
-            found += nearest(query, vectors, selected).filter(doc -> Arrays.binarySearch(walked, doc) >= 0).count();
+            int[] candidates = Objects.requireNonNull(GraphSearch.candidates(segment, query, stride == 2 ? BEAM : BEAM / 4, K, selected, selected.cardinality()));
+            assertThat(IntStream.of(candidates)).allMatch(selected::get);
+            found += nearest(query, vectors, selected).filter(doc -> Arrays.binarySearch(candidates, doc) >= 0).count();
         }
         return (double) found / QUERIES / K;
     }

@@ -27,21 +27,21 @@ final class HnswFixture {
 
     final Random random = new Random(11);
 
-    CollectionId filled(TestEngine engine) {
+    CollectionId createFilled(TestEngine engine) {
         CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
         engine.bulkAdd(id, vectors(ROWS));
         return id;
     }
 
     /** Creates a collection and starts a graph build that takes much longer than any test waits. */
-    CollectionId building(TestEngine engine) {
-        CollectionId id = filled(engine);
-        beginBuild(engine, id);
+    CollectionId createWithSlowBuild(TestEngine engine) {
+        CollectionId id = createFilled(engine);
+        startSlowBuild(engine, id);
         return id;
     }
 
-    /** Starts a slow build as {@link #building} does, on an existing collection without an index. */
-    static void beginBuild(TestEngine engine, CollectionId id) {
+    /** Starts a slow build as {@link #createWithSlowBuild} does, on an existing collection without an index. */
+    static void startSlowBuild(TestEngine engine, CollectionId id) {
         engine.setIndex(id, "HNSW-L2", 200, 3_200);
         await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBuilds().linked() > 0);
     }

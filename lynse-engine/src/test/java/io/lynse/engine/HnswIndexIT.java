@@ -30,14 +30,14 @@ class HnswIndexIT {
     private Path directory = Path.of("");
 
     @BeforeEach
-    void node() {
+    void setUp() {
         directory = temporary.resolve("node");
     }
 
     @Test
     void aRemovedIndexLeavesExactSearch() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             engine.setIndex(id, null, false);
             assertThat(engine.engine().indexState(id).phase()).isEqualTo(Phase.NONE);
@@ -47,9 +47,9 @@ class HnswIndexIT {
 
     /** A graph built for one metric is misleading for another, so it is neither searched nor reused. */
     @Test
-    void anotherMetricGetsAGraphOfItsOwn() {
+    void changingTheMetricBuildsANewGraph() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
             build(engine, id, "HNSW-IP");
@@ -61,9 +61,9 @@ class HnswIndexIT {
     }
 
     @Test
-    void theSameIndexAskedForAgainIsThereAlready() {
+    void requestingTheSameIndexDoesNotRebuild() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             build(engine, id, "HNSW-L2");
             assertThat(engine.engine().indexBuilds().started()).isEqualTo(1);
@@ -72,9 +72,9 @@ class HnswIndexIT {
 
     /** Callers that wait for the first build then wait for the second. The first build is discarded. */
     @Test
-    void anotherMetricAskedForDuringABuildTakesItsPlace() {
+    void changingTheMetricReplacesRunningBuild() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.building(engine);
+            CollectionId id = hnsw.createWithSlowBuild(engine);
             var first = engine.engine().indexBuilt(id);
             build(engine, id, "HNSW-IP");
             assertThat(first.join()).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
@@ -85,9 +85,9 @@ class HnswIndexIT {
     }
 
     @Test
-    void anIndexRemovedDuringItsBuildCanBeAskedForAgainAtOnce() {
+    void indexRemovedDuringBuildCanBeRequestedAgain() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.building(engine);
+            CollectionId id = hnsw.createWithSlowBuild(engine);
             engine.setIndex(id, null, false);
             build(engine, id, "HNSW-L2");
             assertThat(engine.engine().indexBuilds().completed()).isEqualTo(1);
@@ -97,9 +97,9 @@ class HnswIndexIT {
 
     /** Only one graph is built at a time. A queued build can be cancelled just like a running one. */
     @Test
-    void aBuildThatWaitsForAnotherCollectionsIsGivenUpToo() {
+    void removingTheIndexCancelsQueuedBuild() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId first = hnsw.building(engine);
+            CollectionId first = hnsw.createWithSlowBuild(engine);
             CollectionId second = engine.create("second", HnswFixture.DIMENSION, ElementType.FLOAT32);
             engine.bulkAdd(second, hnsw.vectors(ROWS));
             engine.setIndex(second, "HNSW-L2", false);
@@ -113,9 +113,9 @@ class HnswIndexIT {
     }
 
     @Test
-    void aBuildThatIsWantedNoMoreIsGivenUp() {
+    void removingTheIndexCancelsRunningBuild() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.building(engine);
+            CollectionId id = hnsw.createWithSlowBuild(engine);
             engine.setIndex(id, null, false);
             await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBuilds().rows() == 0);
             assertThat(engine.engine().indexBuilds().completed()).isZero();
@@ -126,7 +126,7 @@ class HnswIndexIT {
     @Test
     void aDropDoesNotWaitForTheBuild() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.building(engine);
+            CollectionId id = hnsw.createWithSlowBuild(engine);
             var built = engine.engine().indexBuilt(id);
             engine.drop(id);
             assertThat(built).succeedsWithin(Duration.ofMinutes(1));
@@ -137,9 +137,9 @@ class HnswIndexIT {
     }
 
     @Test
-    void aBuildThatAStopCutShortIsDoneAfterTheNextStart() {
+    void buildInterruptedByShutdownCompletesAfterRestart() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.building(engine);
+            CollectionId id = hnsw.createWithSlowBuild(engine);
             engine.reopen();
             IndexState built = engine.engine().indexBuilt(id).join();
             assertThat(built).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
@@ -147,11 +147,11 @@ class HnswIndexIT {
     }
 
     @Test
-    void aBuildThatACrashCutShortIsDoneAfterTheNextStart() {
+    void buildInterruptedByCrashCompletesAfterRestart() {
         Path crashed = temporary.resolve("crashed");
         CollectionId id;
         try (var engine = new TestEngine(directory)) {
-            id = hnsw.building(engine);
+            id = hnsw.createWithSlowBuild(engine);
             LiveCopy.of(directory, crashed);
         }
         try (var engine = new TestEngine(crashed)) {
@@ -161,9 +161,9 @@ class HnswIndexIT {
 
     /** A build takes minutes on a large collection. A checkpoint follows it, so that a crash soon afterwards does not lose it. */
     @Test
-    void aBuildThatIsDoneSurvivesACrash() {
+    void completedBuildSurvivesCrash() {
         try (var engine = new TestEngine(EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)))) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             await().atMost(Duration.ofMinutes(1)).until(() -> hasCommittedGraph(id));
             Path crashed = temporary.resolve("crashed");
@@ -176,8 +176,8 @@ class HnswIndexIT {
     }
 
     private boolean hasCommittedGraph(CollectionId id) throws IOException {
-        Path folder = directory.resolve("collections").resolve(id.toString());
-        try (var lucene = FSDirectory.open(folder)) {
+        Path collectionDirectory = directory.resolve("collections").resolve(id.toString());
+        try (var lucene = FSDirectory.open(collectionDirectory)) {
             return DirectoryReader.indexExists(lucene)
                     && SegmentInfos.readLatestCommit(lucene).files(true).stream().anyMatch(file -> file.endsWith(".vex"));
         }

@@ -34,7 +34,7 @@ class HnswRecallIT {
     private static final double RECALL_MIN = 0.95;
 
     /** In a smaller collection, a filter that selects half of the rows causes a scan. See {@link HnswFilteredIT}. */
-    private static final int WALKED_MIN = 50_000;
+    private static final int FILTERED_GRAPH_ROWS_MIN = 50_000;
 
     /** The value that the client sends by default. */
     private static final int NPROBE_DEFAULT = 10;
@@ -46,21 +46,21 @@ class HnswRecallIT {
 
     @ParameterizedTest
     @CsvSource({"HNSW-COS, FLOAT32", "HNSW-L2, FLOAT16"})
-    void holdsOnTheSample(String mode, ElementType elements) throws IOException {
-        holds(EmbeddingSet.sample(), mode, elements, 1_000, 500);
+    void keepsRecallOnTheSample(String mode, ElementType elements) throws IOException {
+        assertRecallThroughChanges(EmbeddingSet.sample(), mode, elements, 1_000, 500);
     }
 
     @ParameterizedTest
     @Tag("long")
     @CsvSource({"HNSW-IP, FLOAT32", "HNSW-L2, FLOAT32", "HNSW-IP, FLOAT16", "HNSW-COS, FLOAT16"})
-    void holdsOnTheSampleInTheOtherModes(String mode, ElementType elements) throws IOException {
-        holds(EmbeddingSet.sample(), mode, elements, 1_000, 500);
+    void keepsRecallOnTheSampleInOtherModes(String mode, ElementType elements) throws IOException {
+        assertRecallThroughChanges(EmbeddingSet.sample(), mode, elements, 1_000, 500);
     }
 
     @Test
     @Tag("long")
-    void holdsOnTheFullSet() throws IOException {
-        holds(EmbeddingSet.full(), "HNSW-L2", ElementType.FLOAT32, 10_000, 5_000);
+    void keepsRecallOnTheFullSet() throws IOException {
+        assertRecallThroughChanges(EmbeddingSet.full(), "HNSW-L2", ElementType.FLOAT32, 10_000, 5_000);
     }
 
     /**
@@ -69,7 +69,7 @@ class HnswRecallIT {
      * @param added the number of rows added after the build
      * @param deleted the number of indexed rows deleted afterwards
      */
-    private void holds(EmbeddingSet set, String mode, ElementType elements, int added, int deleted) throws IOException {
+    private void assertRecallThroughChanges(EmbeddingSet set, String mode, ElementType elements, int added, int deleted) throws IOException {
         int all = set.base().count();
         try (var engine = new TestEngine(directory)) {
             CollectionId id = engine.create("c", EmbeddingSet.DIMENSION, elements);
@@ -79,14 +79,14 @@ class HnswRecallIT {
             assertThat(built.phase()).isEqualTo(Phase.READY);
             assertThat(built.linked()).isEqualTo(all - added);
             assertThat(recall(engine, id, set)).as("built").isGreaterThanOrEqualTo(RECALL_MIN);
-            if (set.base().count() > WALKED_MIN) {
+            if (set.base().count() > FILTERED_GRAPH_ROWS_MIN) {
                 assertThat(recall(engine, id, set, new Condition("digit < 5"))).as("among half of the rows").isGreaterThanOrEqualTo(RECALL_MIN);
             }
 
             write(engine, id, set, all - added, all);
             assertThat(recall(engine, id, set)).as("after adds").isGreaterThanOrEqualTo(RECALL_MIN);
 
-            engine.mark(id, Ids.of(LongStream.range(0, deleted).map(i -> i * ((all - added) / deleted)).toArray()), true);
+            engine.setDeleted(id, Ids.of(LongStream.range(0, deleted).map(i -> i * ((all - added) / deleted)).toArray()), true);
             assertThat(recall(engine, id, set)).as("after deletes").isGreaterThanOrEqualTo(RECALL_MIN);
 
             engine.reopen();

@@ -18,7 +18,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
-import io.lynse.testkit.disk.WatchedFiles;
+import io.lynse.testkit.disk.WatchedFileSystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -58,9 +58,9 @@ class HnswRowsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, K, 300, ROWS, 2 * ROWS})
-    void asManyHitsComeAsThereAre(int k) {
+    void returnsKHitsOrAllRows(int k) {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-IP");
             assertThat(engine.engine().search(id, nearest(hnsw.vector(), k)).size()).isEqualTo(Math.min(k, ROWS));
         }
@@ -69,13 +69,13 @@ class HnswRowsIT {
     @Test
     void deletedRowsAreNeverFound() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
-            engine.mark(id, Ids.of(LongStream.range(0, ROWS).filter(row -> row % 10 != 3).toArray()), true);
+            engine.setDeleted(id, Ids.of(LongStream.range(0, ROWS).filter(row -> row % 10 != 3).toArray()), true);
             Hits left = engine.engine().search(id, nearest(hnsw.vector(), K));
             assertThat(left.size()).isEqualTo(K);
             assertThat(IntStream.range(0, K).mapToLong(left.ids()::intAt)).allMatch(row -> row % 10 == 3);
-            engine.mark(id, Ids.range(0, ROWS), true);
+            engine.setDeleted(id, Ids.range(0, ROWS), true);
             assertThat(engine.engine().search(id, nearest(hnsw.vector(), K)).size()).isZero();
             engine.compact(id);
             assertThat(engine.engine().search(id, nearest(hnsw.vector(), K)).size()).isZero();
@@ -85,9 +85,9 @@ class HnswRowsIT {
     }
 
     @Test
-    void aLongTailJoinsTheGraph() {
+    void manyNewRowsAreMergedIntoTheGraph() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.filled(engine);
+            CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             engine.bulkAdd(id, hnsw.vectors(ROWS));
             engine.engine().checkpoint(); // flushes the memtable
@@ -101,7 +101,7 @@ class HnswRowsIT {
     @EnumSource(value = Metric.class, names = {"IP", "L2", "COSINE"})
     void anyChangesAfterABuildAreSeen(Metric metric) {
         var rows = new TreeMap<Long, float[]>();
-        try (var engine = new TestEngine(EngineSettings.of(directory).withFoldRows(200))) {
+        try (var engine = new TestEngine(EngineSettings.of(directory).withFlushRows(200))) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             put(engine, id, rows, WriteKind.ADD, LongStream.range(0, ROWS).toArray());
             build(engine, id, "HNSW-" + (metric == Metric.COSINE ? "COS" : metric));
@@ -118,17 +118,17 @@ class HnswRowsIT {
                         }
                     }
                     case 2 -> {
-                        engine.mark(id, Ids.of(some), true);
+                        engine.setDeleted(id, Ids.of(some), true);
                         for (long row : some) {
-                            float[] gone = rows.remove(row);
-                            if (gone != null) deleted.put(row, gone);
+                            float[] removed = rows.remove(row);
+                            if (removed != null) deleted.put(row, removed);
                         }
                     }
                     case 3 -> {
-                        engine.mark(id, Ids.of(some), false);
+                        engine.setDeleted(id, Ids.of(some), false);
                         for (long row : some) {
-                            float[] back = deleted.remove(row);
-                            if (back != null) rows.put(row, back);
+                            float[] restored = deleted.remove(row);
+                            if (restored != null) rows.put(row, restored);
                         }
                     }
                     default -> {
@@ -149,16 +149,16 @@ class HnswRowsIT {
     @Test
     void writesDuringABuildAreFoundAtOnceAndAfterIt() {
         var rows = new TreeMap<Long, float[]>();
-        Path forcedAtOnce = WatchedFiles.path(directory, _ -> true); // with real fsyncs, a busy disk could let the build finish too early
-        try (var engine = new TestEngine(EngineSettings.of(forcedAtOnce).withFoldRows(200))) {
+        Path instantFsync = WatchedFileSystem.path(directory, _ -> true); // with real fsyncs, a busy disk could let the build finish too early
+        try (var engine = new TestEngine(EngineSettings.of(instantFsync).withFlushRows(200))) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             put(engine, id, rows, WriteKind.ADD, LongStream.range(0, ROWS).toArray());
-            HnswFixture.beginBuild(engine, id);
+            HnswFixture.startSlowBuild(engine, id);
             for (int step = 0; step < 20; step++) {
                 put(engine, id, rows, WriteKind.UPSERT, hnsw.random.longs(40, 0, ROWS + 400).distinct().toArray());
-                long[] gone = hnsw.random.longs(40, 0, ROWS).distinct().toArray();
-                engine.mark(id, Ids.of(gone), true);
-                for (long row : gone) rows.remove(row);
+                long[] removed = hnsw.random.longs(40, 0, ROWS).distinct().toArray();
+                engine.setDeleted(id, Ids.of(removed), true);
+                for (long row : removed) rows.remove(row);
                 compare(engine, id, Metric.L2, rows);
             }
             assertThat(engine.engine().indexBuilds().completed()).isZero();

@@ -27,8 +27,8 @@ public final class LiveCopy {
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                     try {
                         Files.copy(file, to.resolve(from.relativize(file)));
-                    } catch (NoSuchFileException gone) {
-                        return visitFileFailed(file, gone);
+                    } catch (NoSuchFileException deleted) {
+                        return visitFileFailed(file, deleted);
                     }
                     return FileVisitResult.CONTINUE;
                 }

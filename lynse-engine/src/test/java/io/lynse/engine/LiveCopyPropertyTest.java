@@ -19,7 +19,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.Wire;
@@ -74,16 +74,16 @@ class LiveCopyPropertyTest {
     private static final LogSettings SMALL_SEGMENTS = new LogSettings(64 << 10, 4 << 10, 64 << 10, Duration.ofMillis(1));
 
     /** An acknowledged entry and its effect on the model. */
-    private record Done(Lsn lsn, Consumer<Map<CollectionId, NaiveCollection>> effect) {}
+    private record AcknowledgedEntry(Lsn lsn, Consumer<Map<CollectionId, NaiveCollection>> effect) {}
 
     @TempDir
     Path temporary;
 
-    private final List<Done> history = Collections.synchronizedList(new ArrayList<>());
+    private final List<AcknowledgedEntry> history = Collections.synchronizedList(new ArrayList<>());
     private final List<CollectionId> alive = new ArrayList<>();
     private final Set<CollectionId> dropped = ConcurrentHashMap.newKeySet();
     private Random random = new Random(0);
-    private Random copying = new Random(0);
+    private Random copyRandom = new Random(0);
     private volatile boolean stop;
     private volatile Lsn acknowledged = Lsn.NONE;
     private long clock = 1;
@@ -96,15 +96,15 @@ class LiveCopyPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void opensCompleteAndAsOfOneLsn(long seed) throws Exception {
+    void copyOpensWithCompleteStateAtOneLsn(long seed) throws Exception {
         random = new Random(seed);
-        copying = new Random(seed + 1000);
+        copyRandom = new Random(seed + 1000);
         Path node = temporary.resolve("node");
-        var settings = EngineSettings.of(node).withFoldRows(5 + random.nextInt(30)).withCheckpointInterval(Duration.ofMillis(5));
+        var settings = EngineSettings.of(node).withFlushRows(5 + random.nextInt(30)).withCheckpointInterval(Duration.ofMillis(5));
         boolean member = random.nextInt(3) == 0;
         try (Engine engine = TestEngine.open(settings, SMALL_SEGMENTS); ExecutorService threads = Executors.newSingleThreadExecutor()) {
             apply(engine, EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build(), model -> {});
-            if (member) engine.log().commitBy(new CommitRule.WhenTold());
+            if (member) engine.log().setCommitRule(new CommitRule.WhenReplicated());
             Future<?> writer = threads.submit(() -> write(engine));
             try {
                 awaitWrites(WARM_UP, writer);
@@ -156,10 +156,10 @@ class LiveCopyPropertyTest {
 
     private void create(Engine engine) {
         var create = CreateCollection.newBuilder().setDatabase("db").setCollection("c" + names++).setDimension(3).build();
-        var made = (Applied.CollectionChanged) apply(engine, EntryType.CREATE_COLLECTION, create, null);
-        CollectionId id = made.info().id();
+        var created = (ApplyResult.CollectionChanged) apply(engine, EntryType.CREATE_COLLECTION, create, null);
+        CollectionId id = created.info().id();
         alive.add(id);
-        history.add(new Done(acknowledged, model -> model.put(id, new NaiveCollection())));
+        history.add(new AcknowledgedEntry(acknowledged, model -> model.put(id, new NaiveCollection())));
     }
 
     private void drop(Engine engine) {
@@ -178,7 +178,7 @@ class LiveCopyPropertyTest {
         long stamp = rows.getStamps().getClock();
         apply(engine, EntryType.WRITE_ROWS, rows, model -> {
             for (int row = 0; row < ids.length; row++) {
-                at(model, id).upsert(RowId.of(ids[row]), vectors[row], null, new OrderStamp(stamp, row));
+                collectionIn(model, id).upsert(RowId.of(ids[row]), vectors[row], null, new OrderStamp(stamp, row));
             }
         });
     }
@@ -189,30 +189,30 @@ class LiveCopyPropertyTest {
         boolean deleted = random.nextInt(3) > 0;
         var mark = MarkRows.newBuilder().setCollectionId(id.value()).setIds(Wire.ids(Ids.of(ids))).setDeleted(deleted);
         apply(engine, EntryType.MARK_ROWS, mark.build(), model -> {
-            for (long row : ids) at(model, id).mark(RowId.of(row), deleted);
+            for (long row : ids) collectionIn(model, id).mark(RowId.of(row), deleted);
         });
     }
 
-    private static NaiveCollection at(Map<CollectionId, NaiveCollection> model, CollectionId id) {
+    private static NaiveCollection collectionIn(Map<CollectionId, NaiveCollection> model, CollectionId id) {
         return Objects.requireNonNull(model.get(id));
     }
 
     /** Appends and commits an entry as the primary of a shard group does. */
-    private static CompletableFuture<Applied> ordered(ReplicatedLog log, ParsedEntry entry) {
+    private static CompletableFuture<ApplyResult> appendAsPrimary(ReplicatedLog log, ParsedEntry entry) {
         Lsn lsn = log.lastLsn().next();
-        CompletableFuture<Applied> applied = log.append(lsn, TestEngine.EPOCH, log.admit(entry));
+        CompletableFuture<ApplyResult> applied = log.append(lsn, TestEngine.EPOCH, log.admit(entry));
         log.requestSync();
         log.commitUpTo(lsn);
         return applied;
     }
 
-    private Applied.Result apply(
+    private ApplyResult.Result apply(
             Engine engine, EntryType type, MessageLite message, @Nullable Consumer<Map<CollectionId, NaiveCollection>> effect) {
         ParsedEntry entry = EntryDecoder.parse(type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
-        Applied applied = (engine.log().rule() instanceof CommitRule.WhenTold ? ordered(engine.log(), entry) : engine.submit(TestEngine.EPOCH, entry)).join();
-        assertThat(applied.result()).isNotInstanceOf(Applied.Refused.class);
+        ApplyResult applied = (engine.log().rule() instanceof CommitRule.WhenReplicated ? appendAsPrimary(engine.log(), entry) : engine.submit(TestEngine.EPOCH, entry)).join();
+        assertThat(applied.result()).isNotInstanceOf(ApplyResult.Rejected.class);
         acknowledged = applied.lsn();
-        if (effect != null) history.add(new Done(applied.lsn(), effect));
+        if (effect != null) history.add(new AcknowledgedEntry(applied.lsn(), effect));
         return applied.result();
     }
 
@@ -222,13 +222,13 @@ class LiveCopyPropertyTest {
         List<Path> entries;
         try (Stream<Path> listed = Files.list(from)) {
             entries = new ArrayList<>(listed.toList());
-        } catch (NoSuchFileException gone) {
+        } catch (NoSuchFileException missing) {
             return;
         }
-        Collections.shuffle(entries, copying);
+        Collections.shuffle(entries, copyRandom);
         for (Path entry : entries) {
             Path target = to.resolve(entry.getFileName().toString());
-            if (copying.nextInt(3) == 0) awaitWrites(copying.nextInt(WRITES_PER_FILE), writer);
+            if (copyRandom.nextInt(3) == 0) awaitWrites(copyRandom.nextInt(WRITES_PER_FILE), writer);
             if (Files.isDirectory(entry)) copy(entry, target, writer);
             else copyFile(entry, target, writer);
         }
@@ -241,9 +241,9 @@ class LiveCopyPropertyTest {
             while (in.read(block.clear()) > 0) {
                 block.flip();
                 while (block.hasRemaining()) out.write(block);
-                if (copying.nextInt(4) == 0) awaitWrites(1, writer);
+                if (copyRandom.nextInt(4) == 0) awaitWrites(1, writer);
             }
-        } catch (NoSuchFileException gone) {
+        } catch (NoSuchFileException missing) {
             // The file was deleted in the meantime. Skip it, as cp does.
         }
     }
@@ -253,16 +253,16 @@ class LiveCopyPropertyTest {
             try (Engine engine = TestEngine.open(EngineSettings.of(copy), SMALL_SEGMENTS)) {
                 Lsn lsn = engine.appliedLsn();
                 if (opening == 0) assertThat(lsn).isGreaterThanOrEqualTo(before);
-                assertThat(engine.log().rule()).isEqualTo(member ? new CommitRule.WhenTold() : new CommitRule.WhenDurable());
+                assertThat(engine.log().rule()).isEqualTo(member ? new CommitRule.WhenReplicated() : new CommitRule.WhenDurable());
                 var model = new TreeMap<CollectionId, NaiveCollection>(Comparator.comparingLong(CollectionId::value));
-                for (Done done : List.copyOf(history)) {
+                for (AcknowledgedEntry done : List.copyOf(history)) {
                     if (done.lsn.compareTo(lsn) <= 0) done.effect.accept(model);
                 }
                 assertThat(engine.catalog().collections()).extracting(info -> info.id()).containsExactlyInAnyOrderElementsOf(model.keySet());
                 model.forEach((id, expected) -> {
                     if (droppedSince.contains(id) && isUnavailable(engine, id)) return;
-                    same(engine.read(id, new RowSelection.Head(1000), true, false), expected.inOrder());
-                    same(engine.read(id, new RowSelection.Deleted(), true, false), expected.deleted());
+                    assertSameRows(engine.read(id, new RowSelection.Head(1000), true, false), expected.inOrder());
+                    assertSameRows(engine.read(id, new RowSelection.Deleted(), true, false), expected.deleted());
                 });
             }
         }
@@ -277,7 +277,7 @@ class LiveCopyPropertyTest {
         }
     }
 
-    private static void same(Rows rows, List<NaiveCollection.Row> expected) {
+    private static void assertSameRows(Rows rows, List<NaiveCollection.Row> expected) {
         assertThat(rows.ids().toList()).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
         for (int i = 0; i < expected.size(); i++) assertThat(rows.vectors().row(i)).isEqualTo(expected.get(i).vector());
     }

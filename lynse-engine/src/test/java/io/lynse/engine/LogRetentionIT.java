@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
@@ -16,9 +16,9 @@ import io.lynse.storage.checkpoint.PinnedCheckpoint;
 import io.lynse.storage.disk.DiskLevel;
 import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
-import io.lynse.storage.entry.Applied;
-import io.lynse.storage.log.Claim;
-import io.lynse.storage.log.Kept;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.storage.log.RetentionClaim;
+import io.lynse.storage.log.RetainedRange;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.wire.Wire;
@@ -50,7 +50,7 @@ class LogRetentionIT {
 
     @BeforeEach
     void open() {
-        engine = opened(RetentionLimits.DEFAULT);
+        engine = openEngine(RetentionLimits.DEFAULT);
         apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("d").build());
         apply(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setDatabase("d").setCollection("c").setCollectionId(1).setDimension(256).build());
     }
@@ -61,60 +61,60 @@ class LogRetentionIT {
     }
 
     @Test
-    void aFollowerKeepsTheLogUntilItHasConfirmed() {
-        engine.log().register(FOLLOWER);
-        Lsn covered = writeAndCover();
+    void followerRetainsLogUntilItConfirms() {
+        engine.log().registerFollower(FOLLOWER);
+        Lsn covered = writeAndAwaitCheckpoint();
         assertThat(engine.log().firstLsn()).isEqualTo(new Lsn(1));
-        assertThat(holder()).isEqualTo(new Claim.Follower(FOLLOWER, new Lsn(1)));
-        engine.log().confirmed(FOLLOWER, covered); // no more writes follow: the confirmation alone must release the log
+        assertThat(oldestClaim()).isEqualTo(new RetentionClaim.Follower(FOLLOWER, new Lsn(1)));
+        engine.log().updateFollowerLsn(FOLLOWER, covered); // no more writes follow: the confirmation alone must release the log
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
-        await().until(() -> engine.health().keptLog().bytes() < 512 << 10);
+        await().until(() -> engine.health().retainedLog().bytes() < 512 << 10);
     }
 
     @Test
-    void aFollowerThatIsForgottenKeepsNothing() {
-        engine.log().register(FOLLOWER);
-        Lsn covered = writeAndCover();
-        engine.log().forget(FOLLOWER);
+    void unregisteredFollowerRetainsNothing() {
+        engine.log().registerFollower(FOLLOWER);
+        Lsn covered = writeAndAwaitCheckpoint();
+        engine.log().unregisterFollower(FOLLOWER);
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
     }
 
     @Test
-    void aFollowerKeepsNothingWhileTheDiskIsLow() {
-        engine.log().register(FOLLOWER);
-        Lsn covered = writeAndCover();
+    void followerRetainsNothingWhileDiskIsLow() {
+        engine.log().registerFollower(FOLLOWER);
+        Lsn covered = writeAndAwaitCheckpoint();
         assertThat(engine.log().firstLsn()).isEqualTo(new Lsn(1));
         free.set(40 << 20);
         await().until(() -> engine.health().disk().level() == DiskLevel.LOW);
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
-        assertThat(engine.health().keptLog().lapsed()).extracting(Kept.Hold::claim).containsExactly(new Claim.Follower(FOLLOWER, new Lsn(1)));
+        assertThat(engine.health().retainedLog().expired()).extracting(RetainedRange.Hold::claim).containsExactly(new RetentionClaim.Follower(FOLLOWER, new Lsn(1)));
     }
 
     @Test
-    void aPinnedCheckpointLapsesWithAllThatItKeeps() {
+    void expiredPinReleasesLogAndPinFile() {
         engine.close();
-        engine = opened(new RetentionLimits(0, Duration.ofNanos(1)));
+        engine = openEngine(new RetentionLimits(0, Duration.ofNanos(1)));
         Lsn pinned = engine.checkpoint();
         assertThat(directory.resolve(PinnedCheckpoint.FILE)).exists();
-        Lsn covered = writeAndCover();
+        Lsn covered = writeAndAwaitCheckpoint();
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         assertThat(pinned).isLessThan(covered);
         assertThat(directory.resolve(PinnedCheckpoint.FILE)).as("a stale pin file would corrupt a later backup").doesNotExist();
     }
 
     @Test
-    void aPinnedCheckpointHoldsUntilThen() {
+    void pinnedCheckpointRetainsLogUntilItExpires() {
         Lsn pinned = engine.checkpoint();
-        writeAndCover();
+        writeAndAwaitCheckpoint();
         assertThat(Files.exists(directory.resolve(PinnedCheckpoint.FILE))).isTrue();
         assertThat(engine.log().firstLsn()).isLessThanOrEqualTo(pinned.next());
-        assertThat(holder()).isInstanceOf(Claim.Pin.class);
+        assertThat(oldestClaim()).isInstanceOf(RetentionClaim.Pin.class);
     }
 
     @Test
-    void aPinnedCheckpointLapsesThoughTheDiskIsTooFullForAnother() {
+    void pinExpiresEvenIfDiskIsTooFullForCheckpoint() {
         Lsn pinned = engine.checkpoint();
-        Lsn covered = writeAndCover();
+        Lsn covered = writeAndAwaitCheckpoint();
         assertThat(engine.log().firstLsn()).isLessThanOrEqualTo(pinned.next());
         free.set(2 << 20); // drops from ample space to under a quarter of the hard watermark between two checks
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
@@ -122,7 +122,7 @@ class LogRetentionIT {
         assertThat(engine.health().disk().isExhausted()).isTrue();
     }
 
-    private Engine opened(RetentionLimits limits) {
+    private Engine openEngine(RetentionLimits limits) {
         DiskSpace disk = new DiskSpace() {
             @Override
             public long freeBytes() {
@@ -134,27 +134,27 @@ class LogRetentionIT {
                 return Long.MAX_VALUE / 2;
             }
         };
-        EngineSettings settings = EngineSettings.of(directory).withCheckpointInterval(Duration.ofMillis(100)).withMarks(new Watermarks(50 << 20, 10 << 20));
-        return Engine.open(settings.withRetention(limits), SMALL_SEGMENTS, FoldObserver.NONE, disk);
+        EngineSettings settings = EngineSettings.of(directory).withCheckpointInterval(Duration.ofMillis(100)).withWatermarks(new Watermarks(50 << 20, 10 << 20));
+        return Engine.open(settings.withRetention(limits), SMALL_SEGMENTS, FlushObserver.NONE, disk);
     }
 
     /** Writes 1 MB, waits until a checkpoint covers it, and returns the last LSN. */
-    private Lsn writeAndCover() {
+    private Lsn writeAndAwaitCheckpoint() {
         for (int i = 0; i < 100; i++) {
             var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[10][256]), null, FieldBlock.NONE);
             apply(EntryType.WRITE_ROWS, Wire.writeRows(COLLECTION, batch, (1 + rows++) << 16, TestEngine.writeId().toByteArray()));
         }
         Lsn last = engine.lastLsn();
-        await().atMost(Duration.ofMinutes(1)).until(() -> engine.health().keptLog().holds().stream().anyMatch(hold -> hold.claim().equals(new Claim.Checkpoint(last.next()))));
+        await().atMost(Duration.ofMinutes(1)).until(() -> engine.health().retainedLog().holds().stream().anyMatch(hold -> hold.claim().equals(new RetentionClaim.Checkpoint(last.next()))));
         return last;
     }
 
-    private Claim holder() {
-        return engine.health().keptLog().holds().getFirst().claim();
+    private RetentionClaim oldestClaim() {
+        return engine.health().retainedLog().holds().getFirst().claim();
     }
 
     private void apply(EntryType type, MessageLite message) {
-        Applied.Result result = engine.submit(TestEngine.EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()).join().result();
-        assertThat(result).isNotInstanceOf(Applied.Refused.class);
+        ApplyResult.Result result = engine.submit(TestEngine.EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()).join().result();
+        assertThat(result).isNotInstanceOf(ApplyResult.Rejected.class);
     }
 }

@@ -16,10 +16,10 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
-import io.lynse.storage.apply.Admitted;
+import io.lynse.storage.apply.AdmittedEntry;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.Wire;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the log operations that the replication shell uses for locally originated entries. */
 class MemberLogIT {
 
-    private record Told(long lsn, WriteId id, boolean remembered) {}
+    private record Notification(long lsn, WriteId id, boolean cached) {}
 
     @TempDir
     Path directory;
@@ -45,29 +45,29 @@ class MemberLogIT {
     private TestEngine node;
     private ReplicatedLog log;
     private CollectionId collection;
-    private final List<Told> told = new ArrayList<>();
+    private final List<Notification> notifications = new ArrayList<>();
 
     @BeforeEach
-    void begin() {
+    void setUp() {
         node = new TestEngine(directory);
         collection = node.create("c");
         log = node.engine().log();
-        log.commitBy(new CommitRule.WhenTold());
-        log.listenApplied((lsn, id, remembered) -> told.add(new Told(lsn.value(), id, remembered)));
+        log.setCommitRule(new CommitRule.WhenReplicated());
+        log.setAppliedListener((lsn, id, cached) -> notifications.add(new Notification(lsn.value(), id, cached)));
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         node.close();
     }
 
     @Test
-    void aRepeatIsAppendedAndHasTheFirstOnesResult() {
+    void duplicateIsAppendedAndGetsOriginalResult() {
         ParsedEntry entry = rows(collection, 1);
         long first = log.lastLsn().value() + 1;
-        assertThat(log.repeated(entry)).isNull();
-        CompletableFuture<Applied> once = append(entry);
-        CompletableFuture<Applied> twice = append(entry);
+        assertThat(log.duplicateResult(entry)).isNull();
+        CompletableFuture<ApplyResult> once = append(entry);
+        CompletableFuture<ApplyResult> twice = append(entry);
         assertThat(log.lastLsn().value()).isEqualTo(first + 1);
         assertThat(once).isNotDone();
         log.sync(log.lastLsn()).join();
@@ -76,14 +76,14 @@ class MemberLogIT {
         assertThat(twice).isNotDone();
         log.commitUpTo(new Lsn(first + 1));
         assertThat(twice.join()).isEqualTo(once.join());
-        assertThat(log.repeated(entry)).isCompletedWithValue(once.join());
-        await().until(() -> told.size() == 2);
-        assertThat(told).containsExactly(new Told(first, entry.decoded().writeId(), true), new Told(first + 1, entry.decoded().writeId(), true));
+        assertThat(log.duplicateResult(entry)).isCompletedWithValue(once.join());
+        await().until(() -> notifications.size() == 2);
+        assertThat(notifications).containsExactly(new Notification(first, entry.decoded().writeId(), true), new Notification(first + 1, entry.decoded().writeId(), true));
     }
 
     /** A write that bypassed the protocol would belong to no epoch and reach no other member. */
     @Test
-    void aMemberAppendsNothingOfItsOwnAccord() {
+    void memberRejectsDirectSubmit() {
         Lsn last = log.lastLsn();
         assertThat(node.engine().submit(TestEngine.EPOCH, rows(collection, 1))).failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat().withMessageContaining("member of a shard group");
@@ -91,53 +91,53 @@ class MemberLogIT {
     }
 
     @Test
-    void anEntryOfAnUnknownCollectionIsNotRemembered() {
+    void resultForUnknownCollectionIsNotCached() {
         ParsedEntry entry = rows(new CollectionId(99), 1);
-        CompletableFuture<Applied> early = append(entry);
+        CompletableFuture<ApplyResult> early = append(entry);
         log.sync(log.lastLsn()).join();
         log.commitUpTo(log.lastLsn());
-        assertThat(early.join().result()).isInstanceOf(Applied.Refused.class);
-        await().until(() -> !told.isEmpty());
-        assertThat(told).containsExactly(new Told(log.lastLsn().value(), entry.decoded().writeId(), false));
-        assertThat(log.repeated(entry)).isNull();
+        assertThat(early.join().result()).isInstanceOf(ApplyResult.Rejected.class);
+        await().until(() -> !notifications.isEmpty());
+        assertThat(notifications).containsExactly(new Notification(log.lastLsn().value(), entry.decoded().writeId(), false));
+        assertThat(log.duplicateResult(entry)).isNull();
     }
 
     @Test
-    void entriesTakenOverAreToldOfToo() {
+    void notifiesListenerOfReplicatedEntries() {
         ParsedEntry entry = rows(collection, 1);
         log.append(log.lastLsn().next(), TestEngine.EPOCH, entry.type(), entry.version(), entry.payload());
         log.sync(log.lastLsn()).join();
         log.commitUpTo(log.lastLsn());
-        await().until(() -> !told.isEmpty());
-        assertThat(told).containsExactly(new Told(log.lastLsn().value(), entry.decoded().writeId(), true));
+        await().until(() -> !notifications.isEmpty());
+        assertThat(notifications).containsExactly(new Notification(log.lastLsn().value(), entry.decoded().writeId(), true));
     }
 
     @Test
-    void nothingIsAppendedAtAnotherPlace() {
-        try (Admitted admitted = log.admit(rows(collection, 1))) {
+    void rejectsAppendAtWrongLsn() {
+        try (AdmittedEntry admitted = log.admit(rows(collection, 1))) {
             assertThatThrownBy(() -> log.append(log.lastLsn(), TestEngine.EPOCH, admitted)).isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(() -> log.append(log.lastLsn().next().next(), TestEngine.EPOCH, admitted)).isInstanceOf(IllegalStateException.class);
         }
     }
 
     @Test
-    void whatIsTruncatedIsUnknown() {
+    void truncatedEntryHasUnknownOutcome() {
         Lsn next = log.lastLsn().next();
-        CompletableFuture<Applied> gone = append(rows(collection, 1));
+        CompletableFuture<ApplyResult> truncated = append(rows(collection, 1));
         log.truncateFrom(next);
-        assertThatThrownBy(gone::join).cause()
+        assertThatThrownBy(truncated::join).cause()
                 .isInstanceOfSatisfying(LynseException.class, unknown -> assertThat(unknown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
     }
 
     @Test
-    void roomThatIsGivenBackIsThereForOthers() {
+    void closingAdmittedEntryReleasesCapacity() {
         ParsedEntry large = rows(collection, 1000);
         for (int i = 0; i < 1000; i++) log.admit(large).close(); // the total far exceeds the queue budget
         assertThat(append(large)).isNotDone();
     }
 
-    private CompletableFuture<Applied> append(ParsedEntry entry) {
-        CompletableFuture<Applied> applied = log.append(log.lastLsn().next(), new Epoch(TestEngine.EPOCH.value()), log.admit(entry));
+    private CompletableFuture<ApplyResult> append(ParsedEntry entry) {
+        CompletableFuture<ApplyResult> applied = log.append(log.lastLsn().next(), new Epoch(TestEngine.EPOCH.value()), log.admit(entry));
         log.requestSync();
         return applied;
     }

@@ -3,19 +3,19 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.filter.Scope;
-import io.lynse.engine.flush.FoldLimits;
-import io.lynse.engine.flush.FoldPhase;
-import io.lynse.engine.flush.Folds;
+import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.flush.FlushPhase;
+import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.Indexing;
+import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.kernels.ScanKernels;
-import io.lynse.engine.memtable.View;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.search.ComputePool;
-import io.lynse.engine.search.CopySettings;
+import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.Searcher;
-import io.lynse.engine.search.SegmentCopies;
+import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -54,16 +54,16 @@ class OldViewsPropertyTest {
     private static final int STEPS = 400;
     private static final Metric[] METRICS = {Metric.IP, Metric.L2, Metric.COSINE, Metric.L1};
 
-    private record Kept(View view, NaiveCollection model) {}
+    private record RetainedView(ReadView view, NaiveCollection model) {}
 
     @TempDir
     Path directory;
 
     private final NaiveCollection model = new NaiveCollection();
-    private final List<Kept> kept = new ArrayList<>();
-    private final FoldGate gate = new FoldGate();
+    private final List<RetainedView> retained = new ArrayList<>();
+    private final FlushGate gate = new FlushGate();
     private final ComputePool pool = new ComputePool(1, 10);
-    private final Searcher searcher = new Searcher(pool, ScanKernels.best(), new SegmentCopies(new CopySettings(1, 0, Duration.ZERO)));
+    private final Searcher searcher = new Searcher(pool, ScanKernels.best(), new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO)));
     private Random random = new Random(0);
     private int dimension;
     private ElementType elements = ElementType.FLOAT32;
@@ -77,24 +77,24 @@ class OldViewsPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void answerAsTheyDidWhenTheyWereNew(long seed) throws IOException {
+    void oldViewsKeepTheirResults(long seed) throws IOException {
         random = new Random(seed);
         elements = seed % 2 == 0 ? ElementType.FLOAT16 : ElementType.FLOAT32;
         dimension = seed % 3 == 0 ? 8_000 : 7; // long vectors are stored in memory that later memtables reuse
-        var limits = new FoldLimits(1 + random.nextInt(80), 32 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
+        var limits = new FlushThresholds(1 + random.nextInt(80), 32 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
         try (pool;
-                var folds = new Folds(limits, seed % 4 == 1 ? 700 : 64 << 20, 2, gate);
-                var indexing = new Indexing(GraphBuilds.ofThisProcess());
+                var flushes = new FlushScheduler(limits, seed % 4 == 1 ? 700 : 64 << 20, 2, gate);
+                var indexing = new IndexScheduler(GraphBuilds.ofThisProcess());
                 var collection = Collection.open(
-                        directory, new CollectionId(1), dimension, elements, Lsn.NONE, Lsn.NONE, folds, null, indexing, Long.MAX_VALUE)) {
+                        directory, new CollectionId(1), dimension, elements, Lsn.NONE, Lsn.NONE, flushes, null, indexing, Long.MAX_VALUE)) {
             for (int step = 0; step < STEPS; step++) {
                 step(collection);
-                if (random.nextInt(4) == 0) kept.add(new Kept(collection.view(), model.copy()));
-                if (!kept.isEmpty() && random.nextInt(3) == 0) compare(kept.get(random.nextInt(kept.size())));
-                if (kept.size() > 12) release();
+                if (random.nextInt(4) == 0) retained.add(new RetainedView(collection.view(), model.copy()));
+                if (!retained.isEmpty() && random.nextInt(3) == 0) compare(retained.get(random.nextInt(retained.size())));
+                if (retained.size() > 12) release();
             }
-            for (Kept old : kept) compare(old);
-            while (!kept.isEmpty()) release();
+            for (RetainedView old : retained) compare(old);
+            while (!retained.isEmpty()) release();
         }
     }
 
@@ -108,11 +108,11 @@ class OldViewsPropertyTest {
                 if (random.nextInt(3) == 0) assertThat(collection.compact(next())).isEqualTo(model.compact());
             }
             case 15, 16 -> {
-                FoldPhase phase = FoldPhase.values()[random.nextInt(FoldPhase.values().length)];
-                if (!gate.isHolding()) gate.hold(phase, () -> write(collection, WriteKind.UPSERT, oneId()), collection::foldSoon);
+                FlushPhase phase = FlushPhase.values()[random.nextInt(FlushPhase.values().length)];
+                if (!gate.isHolding()) gate.hold(phase, () -> write(collection, WriteKind.UPSERT, oneId()), collection::requestFlush);
             }
             case 17 -> gate.open();
-            case 18 -> collection.fold();
+            case 18 -> collection.flush();
             default -> {
                 if (random.nextInt(3) > 0) return;
                 collection.prepareCommit(Lsn.NONE);
@@ -134,7 +134,7 @@ class OldViewsPropertyTest {
     }
 
     private float[] stored(float[] given) {
-        return elements == ElementType.FLOAT16 ? RandomRows.halves(given).row(0) : given;
+        return elements == ElementType.FLOAT16 ? RandomRows.toFloat16(given).row(0) : given;
     }
 
     /** A batch of one row always fits into the memtable. */
@@ -146,30 +146,30 @@ class OldViewsPropertyTest {
         var ids = RandomRows.distinctIds(random);
         List<RowId> stored = List.copyOf(model.rows.keySet());
         for (int i = 0; i < 4 && !stored.isEmpty(); i++) ids.add(stored.get(random.nextInt(stored.size())));
-        collection.mark(next(), Ids.of(ids), deleted);
+        collection.setTombstones(next(), Ids.of(ids), deleted);
         ids.forEach(id -> model.mark(id, deleted));
     }
 
-    private void compare(Kept old) throws IOException {
-        View view = old.view;
-        NaiveCollection then = old.model;
-        assertThat(view.counts().rows()).isEqualTo(then.rows.size());
-        assertThat(view.counts().tombstones()).isEqualTo(then.deleted().size());
-        assertThat(view.counts().maxId()).isEqualTo(then.maxId());
-        Comparison.same(new RowReader(view).read(new RowSelection.Head(10_000), true, true, RequestMemory.unbounded()), then.inOrder());
-        Comparison.same(new RowReader(view).read(new RowSelection.Deleted(), true, true, RequestMemory.unbounded()), then.deleted());
-        List<RowId> asked = Stream.concat(RandomRows.distinctIds(random).stream(), model.rows.keySet().stream()).distinct().toList();
-        Comparison.same(
-                new RowReader(view).read(new RowSelection.ById(Ids.of(asked)), true, true, RequestMemory.unbounded()),
-                asked.stream().filter(then::has).map(then.rows::get).toList());
+    private void compare(RetainedView old) throws IOException {
+        ReadView view = old.view;
+        NaiveCollection expected = old.model;
+        assertThat(view.counts().rows()).isEqualTo(expected.rows.size());
+        assertThat(view.counts().tombstones()).isEqualTo(expected.deleted().size());
+        assertThat(view.counts().maxId()).isEqualTo(expected.maxId());
+        ModelAssertions.assertMatches(new RowReader(view).read(new RowSelection.Head(10_000), true, true, RequestMemory.unbounded()), expected.inOrder());
+        ModelAssertions.assertMatches(new RowReader(view).read(new RowSelection.Deleted(), true, true, RequestMemory.unbounded()), expected.deleted());
+        List<RowId> requested = Stream.concat(RandomRows.distinctIds(random).stream(), model.rows.keySet().stream()).distinct().toList();
+        ModelAssertions.assertMatches(
+                new RowReader(view).read(new RowSelection.ById(Ids.of(requested)), true, true, RequestMemory.unbounded()),
+                requested.stream().filter(expected::has).map(expected.rows::get).toList());
         Metric metric = METRICS[random.nextInt(METRICS.length)];
         float[] query = RandomRows.vector(random, dimension);
         var options = new Query.Options(1 + random.nextInt(20), true, 0);
-        Comparison.same(searcher.search(Scope.all(view), metric, null, new float[][] {query}, options, RequestMemory.unbounded()).getFirst(), then, metric, query, options);
+        ModelAssertions.assertMatches(searcher.search(FilteredRows.all(view), metric, null, new float[][] {query}, options, RequestMemory.unbounded()).getFirst(), expected, metric, query, options);
     }
 
     private void release() throws IOException {
-        kept.remove(random.nextInt(kept.size())).view.close();
+        retained.remove(random.nextInt(retained.size())).view.close();
     }
 
     private Lsn next() {

@@ -29,7 +29,7 @@ final class RandomRows {
     }
 
     /** Rounds and packs rows as a client that sends float16 does. */
-    static Vectors halves(float[]... rows) {
+    static Vectors toFloat16(float[]... rows) {
         var data = ByteBuffer.allocate(rows.length * rows[0].length * Short.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (float[] row : rows) {
             for (float element : row) data.putShort(Float.floatToFloat16(element));

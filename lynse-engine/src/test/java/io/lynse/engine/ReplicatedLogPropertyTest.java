@@ -19,7 +19,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.log.EntryAppender;
 import io.lynse.storage.log.EpochEnd;
 import io.lynse.wire.Wire;
@@ -53,10 +53,10 @@ class ReplicatedLogPropertyTest {
     Path temporary;
 
     /** One entry, which adds a row whose id and vector are both its number. */
-    private record Model(long number, long epoch) {}
+    private record ModelEntry(long number, long epoch) {}
 
-    private final List<Model> log = new ArrayList<>(); // indexed by LSN - base - 1
-    private final Map<Long, CompletableFuture<Applied>> waiting = new TreeMap<>(); // by LSN
+    private final List<ModelEntry> log = new ArrayList<>(); // indexed by LSN - base - 1
+    private final Map<Long, CompletableFuture<ApplyResult>> waiting = new TreeMap<>(); // by LSN
     private Random random = new Random(0);
     private long base; // the last LSN before the node became a member
     private long committed;
@@ -77,17 +77,17 @@ class ReplicatedLogPropertyTest {
         String directory = "node";
         try (var first = new TestEngine(settings(directory))) {
             collection = first.create("c");
-            first.engine().log().commitBy(new CommitRule.WhenTold());
+            first.engine().log().setCommitRule(new CommitRule.WhenReplicated());
             base = first.engine().lastLsn().value();
             committed = base;
         }
         Engine engine = Engine.open(settings(directory));
         try {
-            assertThat(engine.log().rule()).isEqualTo(new CommitRule.WhenTold());
+            assertThat(engine.log().rule()).isEqualTo(new CommitRule.WhenReplicated());
             for (int step = 0; step < STEPS; step++) {
                 switch (random.nextInt(22)) {
                     case 0, 1, 2, 3, 4, 5 -> submit(engine);
-                    case 6, 7, 8, 9 -> takeOver(engine);
+                    case 6, 7, 8, 9 -> appendReplicated(engine);
                     case 10, 11, 12, 13, 14 -> commit(engine);
                     case 15, 16 -> truncate(engine);
                     case 17 -> epoch += random.nextInt(3);
@@ -96,7 +96,7 @@ class ReplicatedLogPropertyTest {
                     }
                     case 19 -> {
                         engine.close();
-                        stopped();
+                        assertPendingWritesResolved();
                         engine = Engine.open(settings(directory));
                     }
                     case 20 -> { // simulate a kill: appended entries are durable, but applied ones are not flushed
@@ -104,11 +104,11 @@ class ReplicatedLogPropertyTest {
                         String copy = "copy" + copies++;
                         LiveCopy.of(temporary.resolve(directory), temporary.resolve(copy));
                         engine.close();
-                        stopped();
+                        assertPendingWritesResolved();
                         directory = copy;
                         engine = Engine.open(settings(directory));
                     }
-                    default -> refusals(engine);
+                    default -> assertInvalidCallsRejected(engine);
                 }
                 compare(engine);
             }
@@ -118,7 +118,7 @@ class ReplicatedLogPropertyTest {
     }
 
     private EngineSettings settings(String name) {
-        return EngineSettings.of(temporary.resolve(name)).withFoldRows(20);
+        return EngineSettings.of(temporary.resolve(name)).withFlushRows(20);
     }
 
     private long last() {
@@ -132,7 +132,7 @@ class ReplicatedLogPropertyTest {
         member.requestSync();
     }
 
-    private void takeOver(Engine engine) {
+    private void appendReplicated(Engine engine) {
         ByteBuffer payload = bytes(next());
         var lsn = new Lsn(last());
         if (random.nextBoolean()) {
@@ -154,7 +154,7 @@ class ReplicatedLogPropertyTest {
 
     private WriteRows next() {
         long number = numbers++;
-        log.add(new Model(number, epoch));
+        log.add(new ModelEntry(number, epoch));
         var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {number}), Ids.of(number), FieldBlock.NONE);
         return Wire.writeRows(collection, batch, 1 + number, TestEngine.writeId().toByteArray());
     }
@@ -171,20 +171,20 @@ class ReplicatedLogPropertyTest {
         long from = committed + 1 + random.nextLong(last() - committed);
         engine.log().truncateFrom(new Lsn(from));
         while (last() >= from) {
-            CompletableFuture<Applied> gone = waiting.remove(last());
-            if (gone != null) assertUnknown(gone);
+            CompletableFuture<ApplyResult> result = waiting.remove(last());
+            if (result != null) assertUnknown(result);
             log.removeLast();
         }
     }
 
-    private void refusals(Engine engine) {
+    private void assertInvalidCallsRejected(Engine engine) {
         assertThatThrownBy(() -> engine.log().commitUpTo(new Lsn(last() + 1))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> engine.log().truncateFrom(new Lsn(committed))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> engine.log().begin(new Lsn(last() + 2), new Epoch(epoch), 16, 1, 5)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> engine.log().begin(new Lsn(last()), new Epoch(epoch), 16, 1, 5)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    private void stopped() {
+    private void assertPendingWritesResolved() {
         for (var each : waiting.entrySet()) {
             if (each.getKey() <= committed) assertThat(each.getValue().join().lsn()).isEqualTo(new Lsn(each.getKey()));
             else assertUnknown(each.getValue());
@@ -192,11 +192,11 @@ class ReplicatedLogPropertyTest {
         waiting.clear();
     }
 
-    private static void assertUnknown(CompletableFuture<Applied> gone) {
-        assertThatThrownBy(gone::join)
+    private static void assertUnknown(CompletableFuture<ApplyResult> result) {
+        assertThatThrownBy(result::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
     }
 
     private void compare(Engine engine) {
@@ -213,7 +213,7 @@ class ReplicatedLogPropertyTest {
                 assertThat(submitted.getValue()).isNotDone();
             }
         }
-        List<Long> expected = log.subList(0, (int) (committed - base)).stream().map(Model::number).toList();
+        List<Long> expected = log.subList(0, (int) (committed - base)).stream().map(ModelEntry::number).toList();
         assertThat(engine.read(collection, new RowSelection.Head(STEPS), false, false).ids().toList())
                 .extracting(Object::toString)
                 .containsExactlyElementsOf(expected.stream().map(Object::toString).toList());

@@ -26,18 +26,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** The scrubber detects corruption in an open collection without any client read. */
 class ScrubberIT {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROWS = 300;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestEngine engine;
     private CollectionId collection;
 
     @BeforeEach
     void open() {
-        engine = new TestEngine(EngineSettings.of(folder));
+        engine = new TestEngine(EngineSettings.of(directory));
         collection = engine.create("c");
         List<float[]> vectors = IntStream.range(0, ROWS).mapToObj(row -> new float[] {row, 1, 2, 3}).toList();
         engine.add(collection, Ids.range(0, ROWS), vectors.toArray(float[][]::new));
@@ -52,11 +52,11 @@ class ScrubberIT {
     /**
      * Flips a bit in the middle of the vector file.
      *
-     * @param sum whether to rewrite the file checksum to match the changed content
+     * @param fixChecksum whether to rewrite the file checksum to match the changed content
      */
-    private void alter(boolean sum) throws IOException {
+    private void corruptVectorFile(boolean fixChecksum) throws IOException {
         Path vectors;
-        try (Stream<Path> all = Files.walk(folder.resolve("collections"))) {
+        try (Stream<Path> all = Files.walk(directory.resolve("collections"))) {
             vectors = all.filter(file -> file.toString().endsWith(".vec")).findAny().orElseThrow();
         }
         try (FileChannel file = FileChannel.open(vectors, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -64,7 +64,7 @@ class ScrubberIT {
             while (bytes.hasRemaining() && file.read(bytes) >= 0) {}
             int middle = bytes.capacity() / 2;
             bytes.put(middle, (byte) (bytes.get(middle) ^ 1));
-            if (sum) {
+            if (fixChecksum) {
                 var crc = new CRC32();
                 crc.update(bytes.array(), 0, bytes.capacity() - Long.BYTES);
                 bytes.putLong(bytes.capacity() - Long.BYTES, crc.getValue());
@@ -73,43 +73,43 @@ class ScrubberIT {
         }
     }
 
-    private void found(String how) {
-        await().atMost(LONG).until(() -> !engine.engine().health().damagedCollections().isEmpty());
-        assertThat(engine.engine().health().damagedCollections().values()).singleElement().asString().contains(how);
+    private void awaitCorruption(String expectedReason) {
+        await().atMost(TIMEOUT).until(() -> !engine.engine().health().corruptCollections().isEmpty());
+        assertThat(engine.engine().health().corruptCollections().values()).singleElement().asString().contains(expectedReason);
     }
 
     @Test
-    void aFileThatDoesNotFitItsChecksumIsFound() throws IOException {
-        alter(false);
-        found("checksum failed");
+    void detectsFileChecksumMismatch() throws IOException {
+        corruptVectorFile(false);
+        awaitCorruption("checksum failed");
     }
 
     @Test
-    void aRowThatDoesNotFitItsHashIsFoundInAFileThatFitsItsChecksum() throws IOException {
-        alter(true);
-        found("row");
+    void detectsRowHashMismatchDespiteValidFileChecksum() throws IOException {
+        corruptVectorFile(true);
+        awaitCorruption("row");
     }
 
     @Test
-    void whoAsksHearsWhenAllWasReadAgain() {
-        engine.engine().storage().requestScrub().orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
-        assertThat(engine.engine().health().scrubbed().bytes()).isPositive();
+    void requestedPassCompletes() {
+        engine.engine().storage().requestScrub().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        assertThat(engine.engine().health().scrubStats().bytes()).isPositive();
     }
 
     @Test
-    void whereNothingIsReadButOnDemandDamageIsFoundThen() throws IOException {
+    void onDemandPassDetectsCorruptionWhenPeriodicScrubIsOff() throws IOException {
         engine.close();
-        engine = new TestEngine(EngineSettings.of(folder).withScrubBytesPerSecond(0));
-        alter(false);
-        CompletableFuture<Void> sound = engine.engine().storage().requestScrub();
-        found("checksum failed");
-        assertThat(sound).isNotDone();
+        engine = new TestEngine(EngineSettings.of(directory).withScrubBytesPerSecond(0));
+        corruptVectorFile(false);
+        CompletableFuture<Void> pass = engine.engine().storage().requestScrub();
+        awaitCorruption("checksum failed");
+        assertThat(pass).isNotDone();
     }
 
     @Test
-    void aSoundCollectionIsReadAgainAndAgain() {
-        await().atMost(LONG).until(() -> engine.engine().health().scrubbed().passes() >= 2);
-        assertThat(engine.engine().health().scrubbed().bytes()).isPositive();
+    void scrubsIntactCollectionRepeatedly() {
+        await().atMost(TIMEOUT).until(() -> engine.engine().health().scrubStats().passes() >= 2);
+        assertThat(engine.engine().health().scrubStats().bytes()).isPositive();
         assertThat(engine.engine().health().unavailableCollections()).isEmpty();
     }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lynse.engine.index.kernels.FlatScanner;
-import io.lynse.engine.search.CopySettings;
+import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;
@@ -41,52 +41,52 @@ class SegmentCopiesIT {
     Path directory;
 
     private final Random random = new Random(5);
-    private TestEngine copying;
+    private TestEngine quantized;
     private TestEngine plain;
     private CollectionId id = new CollectionId(1);
 
     @BeforeEach
     void open() {
         assumeTrue(FlatScanner.isAvailable() || "true".equals(System.getenv("CI")), "this machine has no vector instructions for the kernels");
-        var settings = EngineSettings.of(directory.resolve("copying")).withFoldRows(700).withCheckpointInterval(Duration.ofHours(1));
-        copying = new TestEngine(settings.withCopies(new CopySettings(1, 64 * MIB, Duration.ZERO)));
-        plain = new TestEngine(EngineSettings.of(directory.resolve("plain")).withCopies(new CopySettings(1, 0, Duration.ZERO)));
+        var settings = EngineSettings.of(directory.resolve("copying")).withFlushRows(700).withCheckpointInterval(Duration.ofHours(1));
+        quantized = new TestEngine(settings.withQuantization(new QuantizationSettings(1, 64 * MIB, Duration.ZERO)));
+        plain = new TestEngine(EngineSettings.of(directory.resolve("plain")).withQuantization(new QuantizationSettings(1, 0, Duration.ZERO)));
     }
 
     @AfterEach
     void close() {
-        copying.close();
+        quantized.close();
         plain.close();
     }
 
     @ParameterizedTest
     @CsvSource({"FLAT-IP, FLOAT32", "FLAT-COS, FLOAT32", "FLAT-L2, FLOAT16"})
-    void answerTheSameWithAndWithoutThroughAllThatHappensToRows(String mode, ElementType elements) {
+    void quantizationNeverChangesResults(String mode, ElementType elements) {
         create(mode, elements);
         add(0, ROWS);
         compare();
-        awaitCopies();
+        awaitQuantization();
         compare();
 
-        both(engine -> engine.mark(id, ids(0, 400), true));
+        onBothEngines(engine -> engine.setDeleted(id, ids(0, 400), true));
         compare();
-        both(engine -> engine.mark(id, ids(100, 200), false));
+        onBothEngines(engine -> engine.setDeleted(id, ids(100, 200), false));
         float[][] replaced = vectors(300);
-        both(engine -> engine.upsert(id, ids(1_200, 1_500), replaced));
+        onBothEngines(engine -> engine.upsert(id, ids(1_200, 1_500), replaced));
         compare();
-        awaitCopies();
+        awaitQuantization();
         compare();
 
-        both(engine -> engine.compact(id));
+        onBothEngines(engine -> engine.compact(id));
         add(ROWS, 2 * ROWS);
         compare();
-        awaitCopies();
+        awaitQuantization();
         compare();
 
-        both(TestEngine::reopen);
-        assertThat(copying.engine().copies().bytes()).isZero();
+        onBothEngines(TestEngine::reopen);
+        assertThat(quantized.engine().quantizedCache().bytes()).isZero();
         compare();
-        awaitCopies();
+        awaitQuantization();
         compare();
     }
 
@@ -94,84 +94,84 @@ class SegmentCopiesIT {
     @ParameterizedTest
     @Tag("long")
     @CsvSource({"FLAT-L2, FLOAT32", "FLAT-IP, FLOAT16", "FLAT-COS, FLOAT16"})
-    void answerTheSameInTheOtherModes(String mode, ElementType elements) {
-        answerTheSameWithAndWithoutThroughAllThatHappensToRows(mode, elements);
+    void quantizationNeverChangesResultsInOtherModes(String mode, ElementType elements) {
+        quantizationNeverChangesResults(mode, elements);
     }
 
     @Test
-    void outliveTheViewsOfTheirSegment() {
+    void quantizedVectorsAreReusedAcrossViews() {
         create("FLAT-L2");
         add(0, ROWS);
-        awaitCopies();
-        long bytes = copying.engine().copies().bytes();
-        both(engine -> engine.mark(id, ids(0, 10), true));
+        awaitQuantization();
+        long bytes = quantized.engine().quantizedCache().bytes();
+        onBothEngines(engine -> engine.setDeleted(id, ids(0, 10), true));
         compare();
-        assertThat(copying.engine().copies().pending()).isZero();
-        assertThat(copying.engine().copies().bytes()).isEqualTo(bytes);
+        assertThat(quantized.engine().quantizedCache().pending()).isZero();
+        assertThat(quantized.engine().quantizedCache().bytes()).isEqualTo(bytes);
     }
 
     @Test
-    void areFreedWithTheirCollection() {
+    void dropFreesQuantizedVectors() {
         create("FLAT-IP");
         add(0, ROWS);
-        awaitCopies();
-        copying.drop(id);
-        await().until(() -> copying.engine().copies().bytes() == 0);
+        awaitQuantization();
+        quantized.drop(id);
+        await().until(() -> quantized.engine().quantizedCache().bytes() == 0);
     }
 
     @Test
-    void areFreedWhenTheirSegmentsMergeAway() {
+    void mergeFreesQuantizedVectorsOfSourceSegments() {
         create("FLAT-L2");
         // Every batch becomes a segment with quantized vectors. Merges keep the number of segments low.
         for (int batch = 0; batch < 40; batch++) {
             add(batch * 60, batch * 60 + 60);
-            awaitCopies();
+            awaitQuantization();
         }
         compare();
         // Merged rows are counted once. A leak would also retain the quantized vectors of the source segments.
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-            search(copying, List.of(vector()), new Query.Options(1, false, 0));
-            assertThat(copying.engine().copies().pending()).isZero();
-            assertThat(copying.engine().copies().bytes()).isBetween((long) 2_400 * DIMENSION, (long) 2_400 * (DIMENSION + 24) * 3 / 2);
+            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+            assertThat(quantized.engine().quantizedCache().pending()).isZero();
+            assertThat(quantized.engine().quantizedCache().bytes()).isBetween((long) 2_400 * DIMENSION, (long) 2_400 * (DIMENSION + 24) * 3 / 2);
         });
     }
 
     @Test
-    void stayWithinTheirBytes() {
-        copying.close();
+    void quantizedVectorsStayWithinMemoryLimit() {
+        quantized.close();
         long twoThirds = ROWS * 2L / 3 * (DIMENSION + 24);
-        copying = new TestEngine(EngineSettings.of(directory.resolve("small")).withFoldRows(700)
-                .withCopies(new CopySettings(1, twoThirds, Duration.ZERO)));
+        quantized = new TestEngine(EngineSettings.of(directory.resolve("small")).withFlushRows(700)
+                .withQuantization(new QuantizationSettings(1, twoThirds, Duration.ZERO)));
         create("FLAT-L2");
         add(0, ROWS / 2);
         compare();
-        awaitCopies();
+        awaitQuantization();
         add(ROWS / 2, ROWS);
         compare();
-        await().atMost(Duration.ofSeconds(60)).until(() -> copying.engine().copies().pending() == 0);
-        assertThat(copying.engine().copies().bytes()).isBetween(1L, twoThirds);
+        await().atMost(Duration.ofSeconds(60)).until(() -> quantized.engine().quantizedCache().pending() == 0);
+        assertThat(quantized.engine().quantizedCache().bytes()).isBetween(1L, twoThirds);
         compare();
     }
 
     @Test
-    void closingGivesUpTheCopyThatIsBeingMade() {
-        copying.close();
+    void closeCancelsRunningQuantization() {
+        quantized.close();
         plain.close();
-        assertThat(makers()).isEmpty();
+        assertThat(quantizationThreads()).isEmpty();
         // The warm-up limit is far longer than the kernels need, but their warm-up still takes seconds.
-        copying = new TestEngine(EngineSettings.of(directory.resolve("warm")).withCopies(new CopySettings(1, 64 * MIB, Duration.ofHours(1))));
-        id = copying.create("c", DIMENSION, ElementType.FLOAT32);
-        copying.setIndex(id, "FLAT-IP", true);
-        copying.add(id, ids(0, ROWS), vectors(ROWS));
-        copying.engine().fold();
-        search(copying, List.of(vector()), new Query.Options(1, false, 0));
-        await().until(() -> copying.engine().copies().bytes() > 0); // memory is reserved at the start; with compiled kernels the task may finish quickly
-        copying.close();
-        assertThat(makers()).isEmpty();
+        quantized = new TestEngine(EngineSettings.of(directory.resolve("warm")).withQuantization(new QuantizationSettings(1, 64 * MIB, Duration.ofHours(1))));
+        id = quantized.create("c", DIMENSION, ElementType.FLOAT32);
+        quantized.setIndex(id, "FLAT-IP", true);
+        quantized.add(id, ids(0, ROWS), vectors(ROWS));
+        quantized.engine().flush();
+        search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+        await().until(() -> quantized.engine().quantizedCache().bytes() > 0); // memory is reserved at the start; with compiled kernels the task may finish quickly
+        quantized.close();
+        assertThat(quantizationThreads()).isEmpty();
     }
 
     /** Returns the quantization threads that are running Lynse code. An idle thread can briefly outlive its executor. */
-    private static List<String> makers() {
+    private static List<String> quantizationThreads() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(thread -> Arrays.stream(thread.getValue()).anyMatch(frame -> frame.getClassName().startsWith("io.lynse.")))
                 .map(thread -> thread.getKey().getName()).filter("lynse-copies"::equals).toList();
@@ -181,8 +181,8 @@ class SegmentCopiesIT {
         void on(TestEngine engine);
     }
 
-    private void both(Step step) {
-        step.on(copying);
+    private void onBothEngines(Step step) {
+        step.on(quantized);
         step.on(plain);
     }
 
@@ -191,23 +191,23 @@ class SegmentCopiesIT {
     }
 
     private void create(String mode, ElementType elements) {
-        id = copying.create("c", DIMENSION, elements);
+        id = quantized.create("c", DIMENSION, elements);
         assertThat(plain.create("c", DIMENSION, elements)).isEqualTo(id);
-        both(engine -> engine.setIndex(id, mode, true));
+        onBothEngines(engine -> engine.setIndex(id, mode, true));
     }
 
     private void add(int from, int to) {
         float[][] vectors = vectors(to - from);
-        both(engine -> engine.add(id, ids(from, to), vectors));
+        onBothEngines(engine -> engine.add(id, ids(from, to), vectors));
     }
 
     /** Waits until every row is in a segment and quantized. */
-    private void awaitCopies() {
-        copying.engine().fold();
+    private void awaitQuantization() {
+        quantized.engine().flush();
         await().atMost(Duration.ofSeconds(60)).until(() -> {
-            search(copying, List.of(vector()), new Query.Options(1, false, 0));
-            long rows = copying.engine().stats(id, false).rows();
-            return copying.engine().copies().pending() == 0 && copying.engine().copies().bytes() >= rows * DIMENSION;
+            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+            long rows = quantized.engine().stats(id, false).rows();
+            return quantized.engine().quantizedCache().pending() == 0 && quantized.engine().quantizedCache().bytes() >= rows * DIMENSION;
         });
     }
 
@@ -215,14 +215,14 @@ class SegmentCopiesIT {
         List<float[]> queries = Stream.generate(this::vector).limit(9).toList();
         for (int k : new int[] {1, 10, 100, 5_000}) {
             var options = new Query.Options(k, true, 0);
-            same(search(copying, queries, options), search(plain, queries, options));
+            assertSameHits(search(quantized, queries, options), search(plain, queries, options));
         }
         Hits ranked = search(plain, queries.subList(0, 1), new Query.Options(40, false, 0)).getFirst();
         var range = new Query.Options(1_000, true, 0, OptionalDouble.of(ranked.scores()[30]));
-        same(search(copying, queries, range), search(plain, queries, range));
+        assertSameHits(search(quantized, queries, range), search(plain, queries, range));
     }
 
-    private static void same(List<Hits> found, List<Hits> expected) {
+    private static void assertSameHits(List<Hits> found, List<Hits> expected) {
         for (int q = 0; q < expected.size(); q++) {
             assertThat(found.get(q).ids().toList()).isEqualTo(expected.get(q).ids().toList());
             assertThat(found.get(q).scores()).isEqualTo(expected.get(q).scores());

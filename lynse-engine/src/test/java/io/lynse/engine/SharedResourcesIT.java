@@ -3,13 +3,13 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.engine.flush.FoldLimits;
-import io.lynse.engine.search.CopySettings;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
-import io.lynse.storage.dataset.StateSum;
+import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.directory.DirectoryLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class SharedResourcesIT {
     private static final int DIMENSION = 64;
     private static final long MIB = 1 << 20;
     /** Only the memtable budget causes a flush. */
-    private static final FoldLimits NO_OWN_FLUSH = new FoldLimits(Integer.MAX_VALUE, 1 << 30, Long.MAX_VALUE, Duration.ofDays(1));
+    private static final FlushThresholds NO_OWN_FLUSH = new FlushThresholds(Integer.MAX_VALUE, 1 << 30, Long.MAX_VALUE, Duration.ofDays(1));
 
     @TempDir
     Path folder;
@@ -89,7 +89,7 @@ class SharedResourcesIT {
     void closingAnEngineReturnsItsQuantizedVectorShare() {
         TestEngine engine = open();
         CollectionId id = fill(engine, 500);
-        engine.engine().fold();
+        engine.engine().flush();
         assertSearchable(engine, id, 500); // requests the quantized vectors
         await().until(() -> resources.quantizedVectors.pending() == 0);
         assertThat(resources.quantizedVectors.bytes()).isPositive();
@@ -130,16 +130,16 @@ class SharedResourcesIT {
     private CollectionId useEveryPool(TestEngine writer) {
         Engine engine = writer.engine();
         CollectionId id = fill(writer, 200);
-        engine.foldSoon(id);
+        engine.requestFlush(id);
         await().until(() -> resources.flushes.memtableBytes() == 0);
         assertSearchable(writer, id, 200);
 
         writer.setIndex(id, "HNSW-L2", false);
         assertThat(engine.indexBuilt(id)).succeedsWithin(Duration.ofMinutes(2));
 
-        var checksum = new CompletableFuture<StateSum>();
-        engine.log().listenSums((_, sum) -> checksum.complete(sum));
-        engine.log().appendSum(engine.lastLsn().next(), TestEngine.EPOCH);
+        var checksum = new CompletableFuture<StateChecksum>();
+        engine.log().setChecksumListener((_, sum) -> checksum.complete(sum));
+        engine.log().appendChecksumEntry(engine.lastLsn().next(), TestEngine.EPOCH);
         assertThat(checksum).succeedsWithin(Duration.ofMinutes(2));
 
         writer.drop(writer.create("dropped")); // a drop makes the checkpoint pool write the catalog
@@ -155,8 +155,8 @@ class SharedResourcesIT {
     }
 
     private static EngineSettings settings(Path directory) {
-        return EngineSettings.of(directory).withFolds(NO_OWN_FLUSH, MIB).withSearchThreads(2, 64)
-                .withCopies(new CopySettings(1, 16 * MIB, Duration.ZERO)).withCheckpointInterval(Duration.ofDays(1));
+        return EngineSettings.of(directory).withFlushThresholds(NO_OWN_FLUSH, MIB).withSearchThreads(2, 64)
+                .withQuantization(new QuantizationSettings(1, 16 * MIB, Duration.ZERO)).withCheckpointInterval(Duration.ofDays(1));
     }
 
     /** Creates a collection in which row {@code i} is a vector whose first component is {@code i}. */

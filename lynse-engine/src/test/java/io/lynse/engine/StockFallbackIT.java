@@ -3,7 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.index.kernels.FlatScanner;
-import io.lynse.engine.search.CopySettings;
+import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;
@@ -32,7 +32,7 @@ class StockFallbackIT {
     private Path directory;
 
     @Test
-    void findsTheSameWithKernelsSwitchedOffAndWhereTheyCannotRun() throws Exception {
+    void sameResultsWithKernelsDisabledOrUnavailable() throws Exception {
         fill();
         String withKernels = searchAll(settings(directory), true);
         assertThat(withKernels.lines()).hasSize(COLLECTIONS);
@@ -48,8 +48,8 @@ class StockFallbackIT {
     }
 
     private static EngineSettings settings(Path directory) {
-        return EngineSettings.of(directory).withFoldRows(700).withCheckpointInterval(Duration.ofHours(1))
-                .withCopies(new CopySettings(1, 64 << 20, Duration.ZERO));
+        return EngineSettings.of(directory).withFlushRows(700).withCheckpointInterval(Duration.ofHours(1))
+                .withQuantization(new QuantizationSettings(1, 64 << 20, Duration.ZERO));
     }
 
     /** Creates collections with segments, memtable rows and tombstones. */
@@ -61,34 +61,34 @@ class StockFallbackIT {
                     CollectionId id = engine.create(mode + elements, DIMENSION, elements);
                     engine.setIndex(id, mode, true);
                     engine.add(id, Ids.range(0, 1_500), vectors(random, 1_500));
-                    engine.mark(id, Ids.range(100, 300), true);
+                    engine.setDeleted(id, Ids.range(100, 300), true);
                     engine.add(id, Ids.range(1_500, 100), vectors(random, 100));
                 }
             }
         }
     }
 
-    private static String searchAll(EngineSettings settings, boolean copied) {
+    private static String searchAll(EngineSettings settings, boolean quantized) {
         var found = new StringBuilder();
         try (var engine = new TestEngine(settings)) {
             for (long id = 1; id <= COLLECTIONS; id++) {
                 var collection = new CollectionId(id);
                 engine.add(collection, Ids.range(10_000, 50), vectors(new Random(id), 50)); // these rows stay in the memtable
                 search(engine, collection, 4);
-                if (copied && FlatScanner.isAvailable()) awaitCopies(engine, collection);
+                if (quantized && FlatScanner.isAvailable()) awaitQuantization(engine, collection);
                 for (Hits hits : search(engine, collection, 40)) {
                     for (int i = 0; i < hits.size(); i++) found.append(hits.ids().intAt(i)).append(' ').append(Float.floatToIntBits(hits.scores()[i])).append(' ');
                 }
                 found.append('\n');
-                engine.mark(collection, Ids.range(10_000, 50), true);
+                engine.setDeleted(collection, Ids.range(10_000, 50), true);
                 engine.compact(collection);
             }
-            assertThat(engine.engine().health().copyBytes() > 0).isEqualTo(copied && FlatScanner.isAvailable());
+            assertThat(engine.engine().health().quantizedBytes() > 0).isEqualTo(quantized && FlatScanner.isAvailable());
         }
         return found.toString();
     }
 
-    private static void awaitCopies(TestEngine engine, CollectionId id) {
+    private static void awaitQuantization(TestEngine engine, CollectionId id) {
         org.awaitility.Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> engine.engine().scanCost(id).waiting() == 0);
     }
 

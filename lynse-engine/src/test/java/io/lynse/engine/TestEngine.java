@@ -2,7 +2,7 @@ package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.lynse.engine.flush.FoldObserver;
+import io.lynse.engine.flush.FlushObserver;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -16,7 +16,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.storage.disk.DiskSpace;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.Wire;
@@ -61,22 +61,22 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public TestEngine(EngineSettings settings) {
-        this(settings, FoldObserver.NONE);
+        this(settings, FlushObserver.NONE);
     }
 
     /** Opens an engine with an observer of background flushes. */
-    public TestEngine(EngineSettings settings, FoldObserver folds) {
-        this(settings, LogSettings.DEFAULT, folds);
+    public TestEngine(EngineSettings settings, FlushObserver flushObserver) {
+        this(settings, LogSettings.DEFAULT, flushObserver);
     }
 
     /** Opens an engine with non-default log settings. */
-    public TestEngine(EngineSettings settings, LogSettings log, FoldObserver folds) {
-        this(settings, log, folds, DiskSpace.of(settings.directory()));
+    public TestEngine(EngineSettings settings, LogSettings log, FlushObserver flushObserver) {
+        this(settings, log, flushObserver, DiskSpace.of(settings.directory()));
     }
 
     /** Opens an engine with a custom source of free disk space. */
-    public TestEngine(EngineSettings settings, LogSettings log, FoldObserver folds, DiskSpace disk) {
-        this(() -> Engine.open(settings, log, folds, disk));
+    public TestEngine(EngineSettings settings, LogSettings log, FlushObserver flushObserver, DiskSpace disk) {
+        this(() -> Engine.open(settings, log, flushObserver, disk));
     }
 
     /** Opens an engine on shared resources. */
@@ -92,7 +92,7 @@ public final class TestEngine implements AutoCloseable {
 
     /** Opens a bare engine with non-default log settings. */
     public static Engine open(EngineSettings settings, LogSettings log) {
-        return Engine.open(settings, log, FoldObserver.NONE);
+        return Engine.open(settings, log, FlushObserver.NONE);
     }
 
     public Engine engine() {
@@ -104,7 +104,7 @@ public final class TestEngine implements AutoCloseable {
         engine = opener.get();
     }
 
-    public CompletableFuture<Applied> send(EntryType type, MessageLite message) {
+    public CompletableFuture<ApplyResult> send(EntryType type, MessageLite message) {
         return engine.submit(EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
     }
 
@@ -113,13 +113,13 @@ public final class TestEngine implements AutoCloseable {
      *
      * @throws LynseException if the entry is rejected or fails
      */
-    public Applied.Result apply(EntryType type, MessageLite message) {
+    public ApplyResult.Result apply(EntryType type, MessageLite message) {
         try {
-            Applied.Result result = send(type, message).join().result();
-            if (result instanceof Applied.Refused(var error)) throw new LynseException(error);
+            ApplyResult.Result result = send(type, message).join().result();
+            if (result instanceof ApplyResult.Rejected(var error)) throw new LynseException(error);
             return result;
         } catch (CompletionException failed) {
-            if (failed.getCause() instanceof LynseException told) throw told;
+            if (failed.getCause() instanceof LynseException cause) throw cause;
             throw failed;
         }
     }
@@ -155,7 +155,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public CollectionId create(CreateCollection.Builder create) {
-        return ((Applied.CollectionChanged) apply(EntryType.CREATE_COLLECTION, create.build())).info().id();
+        return ((ApplyResult.CollectionChanged) apply(EntryType.CREATE_COLLECTION, create.build())).info().id();
     }
 
     public void drop(CollectionId id) {
@@ -163,7 +163,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public Ids write(CollectionId id, RowBatch batch) {
-        return ((Applied.RowsWritten) apply(EntryType.WRITE_ROWS, entry(id, batch))).ids();
+        return ((ApplyResult.RowsWritten) apply(EntryType.WRITE_ROWS, entry(id, batch))).ids();
     }
 
     public io.lynse.wire.v1.WriteRows entry(CollectionId id, RowBatch batch) {
@@ -195,12 +195,12 @@ public final class TestEngine implements AutoCloseable {
         return write(id, new RowBatch(WriteKind.UPSERT, Vectors.of(vectors), ids, FieldBlock.of(fields)));
     }
 
-    public void mark(CollectionId id, Ids ids, boolean deleted) {
+    public void setDeleted(CollectionId id, Ids ids, boolean deleted) {
         apply(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(id.value()).setIds(Wire.ids(ids)).setDeleted(deleted).build());
     }
 
     public long compact(CollectionId id) {
-        return ((Applied.RowsCompacted) apply(EntryType.COMPACT, Compact.newBuilder().setCollectionId(id.value()).build())).removed();
+        return ((ApplyResult.RowsCompacted) apply(EntryType.COMPACT, Compact.newBuilder().setCollectionId(id.value()).build())).removed();
     }
 
     public void setIndex(CollectionId id, @Nullable IndexMode mode) {

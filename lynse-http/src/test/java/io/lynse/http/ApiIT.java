@@ -41,7 +41,7 @@ class ApiIT {
     }
 
     @Test
-    void theOpenPathsSayWhoAnswers() {
+    void publicPathsIdentifyTheService() {
         assertThat(body(server.get("/")).toString()).contains("\"message\":\"LynseDB HTTP API\"").contains("\"status\":\"success\"");
         assertThat(text(server.get("/healthz"))).isEqualTo("{\"status\":\"ok\"}");
         assertThat(text(server.get("/health"))).isEqualTo("{\"status\":\"ok\"}");
@@ -50,23 +50,23 @@ class ApiIT {
 
     @Test
     void anUnknownRouteOrMethodIsAnEmpty404() {
-        for (HttpResponse<byte[]> answer : new HttpResponse[] {server.get("/nope"), server.json("/nope", "{}"), server.get("/search"), server.get("/add"),
+        for (HttpResponse<byte[]> response : new HttpResponse[] {server.get("/nope"), server.json("/nope", "{}"), server.get("/search"), server.get("/add"),
             server.get("/stats"), server.json("/list_databases", "{}"), server.get("/error"), server.json("/metrics", "{}")}) {
-            assertThat(answer.statusCode()).as("%s", answer.request()).isEqualTo(404);
-            assertThat(answer.body()).isEmpty();
-            assertThat(answer.headers().firstValue("content-type")).isEmpty();
+            assertThat(response.statusCode()).as("%s", response.request()).isEqualTo(404);
+            assertThat(response.body()).isEmpty();
+            assertThat(response.headers().firstValue("content-type")).isEmpty();
         }
     }
 
     @Test
-    void everyAnswerHasARequestIdOfItsOwn() {
+    void everyResponseHasUniqueRequestId() {
         long first = Long.parseLong(server.get("/nope").headers().firstValue("x-request-id").orElseThrow());
         long second = Long.parseLong(server.get("/search").headers().firstValue("x-request-id").orElseThrow());
         assertThat(second).isGreaterThan(first);
     }
 
     @Test
-    void databasesComeAndGo() {
+    void createsListsAndDropsDatabases() {
         assertThat(server.params("/create_database", "{\"database_name\":\" e \"}").get("database_name").asString()).isEqualTo(" e ");
         assertThat(TestServer.params(server.get("/list_databases")).get("databases").toString()).isEqualTo("[\"d\",\"e\"]");
         assertThat(server.params("/database_exists", "{\"database_name\":\"e\"}").get("exists").asBoolean()).isTrue();
@@ -77,7 +77,7 @@ class ApiIT {
     }
 
     @Test
-    void collectionsTellWhatTheyAre() {
+    void describesUpdatesAndDropsCollections() {
         assertThat(server.params("/is_collection_exists", "{" + C + "}").get("exists").asBoolean()).isTrue();
         assertThat(server.params("/is_collection_exists", "{\"database_name\":\"d\",\"collection_name\":\"a/b\"}").get("exists").asBoolean()).isFalse();
         JsonNode config = server.params("/get_collection_config", "{" + C + "}").get("config");
@@ -95,7 +95,7 @@ class ApiIT {
     }
 
     @Test
-    void rowsAreWrittenFoundReadMarkedAndForgotten() {
+    void writesSearchesReadsDeletesAndCompactsRows() {
         assertThat(add("[3,\"x\",1]", "[[1,0],[0,1],[0.5,0.5]]", ",\"fields\":[{\"a\":1,\"id\":9},{},{\"b\":null}]").get("ids").toString()).isEqualTo("[3,\"x\",1]");
         assertThat(server.params("/collection_shape", "{" + C + "}").get("shape").toString()).isEqualTo("[3,2]");
         assertThat(server.params("/max_id", "{" + C + "}").get("max_id").asLong()).isEqualTo(3);
@@ -138,7 +138,7 @@ class ApiIT {
     }
 
     @Test
-    void binaryWritesAndReadsGoTogether() {
+    void binaryReadsReturnBinaryWrites() {
         byte[] two = floats(1, 0, 0, 1);
         assertThat(TestServer.params(server.binary("/add_records_binary" + Q + "&dim=2&n_vectors=2&ids_encoding=range&ids_start=5", two)).get("ids").toString()).isEqualTo("[5,6]");
         assertThat(TestServer.params(server.binary("/add_binary_ids" + Q + "&dim=2&n_vectors=1&ids_encoding=range&ids_start=9", floats(2, 2))).get("ids").toString()).isEqualTo("[9]");
@@ -164,7 +164,7 @@ class ApiIT {
     }
 
     @Test
-    void aBinaryAnswerRefusesToNameTextIds() {
+    void binaryResponseRejectsStringIds() {
         add("[1,\"x\"]", "[[1,0],[0,1]]", "");
         HttpResponse<byte[]> search = server.binary("/search_binary" + Q + "&dim=2&k=1", floats(1, 0));
         assertThat(search.statusCode()).isEqualTo(409);
@@ -175,7 +175,7 @@ class ApiIT {
     }
 
     @Test
-    void scoresThatAreNoNumberAreNull() {
+    void nonFiniteScoresAreNull() {
         add("[1]", "[[3e38,3e38]]", "");
         assertThat(server.params("/search", "{" + C + ",\"vector\":[3e38,3e38]}").get("items").get("scores").toString()).isEqualTo("[null]");
     }
@@ -197,15 +197,15 @@ class ApiIT {
         assertThat(params.get("profile").get("index_path").asString()).isEqualTo("flat_mmap");
         assertThat(params.get("profile").get("scanned_vectors").asInt()).isEqualTo(3);
         server.params("/build_index", "{" + C + ",\"index_mode\":\"HNSW-L2\"}");
-        JsonNode walked = server.params("/search_profile", "{" + C + ",\"vector\":[1,0],\"k\":1}");
-        assertThat(walked.get("items").get("index").asString()).isEqualTo("HNSW-L2");
-        assertThat(walked.get("profile").get("index_path").asString()).isEqualTo("ann_index");
-        assertThat(walked.get("profile").get("scanned_vectors").isNull()).isTrue();
+        JsonNode graphSearch = server.params("/search_profile", "{" + C + ",\"vector\":[1,0],\"k\":1}");
+        assertThat(graphSearch.get("items").get("index").asString()).isEqualTo("HNSW-L2");
+        assertThat(graphSearch.get("profile").get("index_path").asString()).isEqualTo("ann_index");
+        assertThat(graphSearch.get("profile").get("scanned_vectors").isNull()).isTrue();
     }
 
     /** In the in-memory service, a condition is the name of a field that a row must have. */
     @Test
-    void everyReadThatTakesAConditionHandsItOn() {
+    void everyFilteredReadPassesOnItsCondition() {
         add("[1,2,3]", "[[1,0],[0.5,0],[0.1,0]]", ",\"fields\":[{\"a\":1},{\"b\":1},{\"b\":2}]");
         String where = ",\"where\":\"b\"";
         assertThat(server.params("/search", "{" + C + ",\"vector\":[1,0]" + where + "}").get("items").get("ids").toString()).isEqualTo("[2,3]");
@@ -221,7 +221,7 @@ class ApiIT {
     }
 
     @Test
-    void indexesAreNamedAndUnnamed() {
+    void buildsAndRemovesIndex() {
         add("[1]", "[[1,0]]", "");
         assertThat(server.params("/index_mode", "{" + C + "}").get("index_mode").isNull()).isTrue();
         JsonNode built = server.params("/build_index", "{" + C + ",\"index_mode\":\"hnsw-l2\",\"params\":{\"m\":8}}");
@@ -234,7 +234,7 @@ class ApiIT {
     }
 
     @Test
-    void durabilityCallsAnswerTheirEcho() {
+    void durabilityRoutesEchoTheNames() {
         JsonNode commit = server.params("/commit", "{" + C + ",\"items\":[1]}");
         assertThat(commit.get("status").asString()).isEqualTo("Success");
         assertThat(commit.get("result").toString()).isEqualTo("{\"collection_name\":\"c\",\"database_name\":\"d\"}");
@@ -269,10 +269,10 @@ class ApiIT {
         return server.params("/add", "{" + C + ",\"ids\":" + ids + ",\"vectors\":" + vectors + rest + "}");
     }
 
-    private static ByteBuffer bytes(HttpResponse<byte[]> answer) {
-        assertThat(answer.statusCode()).as(() -> text(answer)).isEqualTo(200);
-        assertThat(answer.headers().firstValue("content-type")).hasValue("application/octet-stream");
-        return ByteBuffer.wrap(answer.body()).order(ByteOrder.LITTLE_ENDIAN);
+    private static ByteBuffer bytes(HttpResponse<byte[]> response) {
+        assertThat(response.statusCode()).as(() -> text(response)).isEqualTo(200);
+        assertThat(response.headers().firstValue("content-type")).hasValue("application/octet-stream");
+        return ByteBuffer.wrap(response.body()).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     static byte[] floats(float... values) {

@@ -28,7 +28,7 @@ class ApiKeyIT {
     private static TestServer server;
 
     private static List<String> paths() {
-        var paths = new ArrayList<>(io.lynse.http.route.Routes.HOT);
+        var paths = new ArrayList<>(io.lynse.http.route.Routes.FAST_PATHS);
         paths.addAll(List.of("/create_database", "/drop_database", "/delete_database", "/database_exists", "/required_collection", "/drop_collection",
                 "/is_collection_exists", "/get_collection_config", "/show_collections", "/show_collections_details", "/update_collection_description", "/update_description",
                 "/get_collection_path", "/collection_shape", "/stats", "/list_fields", "/index_mode", "/max_id", "/is_id_exists", "/list_vector_fields", "/query", "/query_vectors",
@@ -51,22 +51,22 @@ class ApiKeyIT {
 
     @ParameterizedTest
     @FieldSource("PATHS")
-    void everyEndpointWantsTheKeyAndIsThere(String path) {
-        unauthorized(server.json(path, C));
-        HttpResponse<byte[]> answer = post(path, "Bearer sesame:1");
-        assertThat(answer.statusCode()).isIn(200, 400, 404);
-        assertThat(answer.body()).as("an unknown route has an empty body").isNotEmpty();
+    void everyRouteExistsAndRequiresKey(String path) {
+        assertUnauthorized(server.json(path, C));
+        HttpResponse<byte[]> response = post(path, "Bearer sesame:1");
+        assertThat(response.statusCode()).isIn(200, 400, 404);
+        assertThat(response.body()).as("an unknown route has an empty body").isNotEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/list_databases", "/head_binary", "/tail_binary", "/read_blob", "/metrics", "/meters", "/nope", "/internal/grpc/lynse.v1.Shard/Search", "/openapi.json", "/healthz/x", "/healthz;a=b"})
-    void readsAndUnknownRoutesWantItToo(String path) {
-        unauthorized(server.get(path));
+    void getRoutesAndUnknownPathsRequireKey(String path) {
+        assertUnauthorized(server.get(path));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/healthz", "/health", "/readyz"})
-    void openPathsAreOpen(String path) {
+    void publicPathsNeedNoKey(String path) {
         assertThat(server.get(path).statusCode()).isEqualTo(200);
         var wrong = HttpRequest.newBuilder(server.uri(path)).header("authorization", "Bearer wrong").build();
         assertThat(server.send(wrong).statusCode()).isEqualTo(200);
@@ -80,33 +80,33 @@ class ApiKeyIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"next:2", "third"})
-    void anotherAcceptedKeyIsAsGood(String key) {
+    void acceptsAdditionalKeys(String key) {
         for (String path : PATHS) assertThat(post(path, "Bearer " + key).statusCode()).as(path).isIn(200, 400, 404);
         assertThat(post("/stats", basic("anyone:" + key)).statusCode()).isNotEqualTo(401);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Bearer next", "Bearer next:2,third", "bearer sesame:1", "Bearer sesame:", "Bearer sesame:12", "Bearer", "Bearer ", "sesame:1", "Basic !!!", "Basic ", "Digest x"})
-    void anythingElseIsRefused(String authorization) {
-        unauthorized(post("/stats", authorization));
+    void rejectsOtherAuthorizationHeaders(String authorization) {
+        assertUnauthorized(post("/stats", authorization));
     }
 
     @Test
-    void aPasswordThatIsNotTheKeyIsRefused() {
-        unauthorized(post("/stats", basic("sesame:1:wrong")));
-        unauthorized(post("/stats", basic("sesame")));
-        unauthorized(post("/stats", basic("anyone:")));
+    void rejectsWrongPassword() {
+        assertUnauthorized(post("/stats", basic("sesame:1:wrong")));
+        assertUnauthorized(post("/stats", basic("sesame")));
+        assertUnauthorized(post("/stats", basic("anyone:")));
     }
 
-    private static void unauthorized(HttpResponse<byte[]> answer) {
-        assertThat(answer.statusCode()).isEqualTo(401);
-        assertThat(answer.headers().firstValue("www-authenticate")).hasValue("Basic realm=\"LynseDB\"");
-        assertThat(answer.headers().firstValue("x-request-id")).isPresent();
-        String path = answer.request().uri().getPath();
+    private static void assertUnauthorized(HttpResponse<byte[]> response) {
+        assertThat(response.statusCode()).isEqualTo(401);
+        assertThat(response.headers().firstValue("www-authenticate")).hasValue("Basic realm=\"LynseDB\"");
+        assertThat(response.headers().firstValue("x-request-id")).isPresent();
+        String path = response.request().uri().getPath();
         if (path.contains("binary") && !path.contains("records") && !path.contains("bulk") && !path.contains("ids") && !path.contains("upsert") || path.equals("/read_blob")) {
-            assertThat(text(answer)).isEqualTo("Unauthorized");
+            assertThat(text(response)).isEqualTo("Unauthorized");
         } else {
-            assertThat(text(answer)).isEqualTo("{\"code\":\"unauthorized\",\"error\":\"Unauthorized\"}");
+            assertThat(text(response)).isEqualTo("{\"code\":\"unauthorized\",\"error\":\"Unauthorized\"}");
         }
     }
 

@@ -128,8 +128,8 @@ class BadInputIT {
 
     @ParameterizedTest(name = "{0} {1}")
     @FieldSource("JSON")
-    void refusesJson(String path, String body, int status, String reason) {
-        refused(() -> server.json(path, body), status, reason);
+    void rejectsInvalidJsonRequest(String path, String body, int status, String reason) {
+        assertRejected(() -> server.json(path, body), status, reason);
     }
 
     static final List<Arguments> BINARY = List.of(
@@ -163,19 +163,19 @@ class BadInputIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("BINARY")
-    void refusesBinary(String path, byte[] body, int status, String reason) {
-        refused(() -> server.binary(path, body), status, reason);
+    void rejectsInvalidBinaryRequest(String path, byte[] body, int status, String reason) {
+        assertRejected(() -> server.binary(path, body), status, reason);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/search_binary", "/batch_search_binary"})
-    void binarySearchesRefuseInPlainText(String path) {
-        HttpResponse<byte[]> answer = server.binary(path + Q + "&dim=3&k=1&n_queries=1", ApiIT.floats(1, 2, 3));
-        assertThat(answer.headers().firstValue("content-type").orElseThrow()).startsWith("text/plain");
-        assertThat(text(answer)).isEqualTo("Dimension mismatch: expected 2, got 3");
+    void binarySearchErrorsArePlainText(String path) {
+        HttpResponse<byte[]> response = server.binary(path + Q + "&dim=3&k=1&n_queries=1", ApiIT.floats(1, 2, 3));
+        assertThat(response.headers().firstValue("content-type").orElseThrow()).startsWith("text/plain");
+        assertThat(text(response)).isEqualTo("Dimension mismatch: expected 2, got 3");
     }
 
-    static final List<Arguments> UNBUILT = Stream.of("bm25_search:text search", "text_search:text search", "sparse_search:sparse vectors", "add_sparse_vectors:sparse vectors",
+    static final List<Arguments> UNSUPPORTED = Stream.of("bm25_search:text search", "text_search:text search", "sparse_search:sparse vectors", "add_sparse_vectors:sparse vectors",
             "hybrid_search:hybrid search", "create_vector_field:named vector fields", "add_named_vectors:named vector fields", "build_vector_field_index:named vector fields",
             "remove_vector_field_index:named vector fields", "snapshot_database:snapshots", "restore_database:snapshots", "snapshot_collection:snapshots",
             "restore_collection:snapshots", "export_collection:export and import", "import_collection:export and import", "write_blob:blobs", "delete_blob:blobs")
@@ -183,24 +183,24 @@ class BadInputIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("UNSUPPORTED")
-    void namesTheFeatureThatIsNotBuiltYet(String path, String feature) {
-        refused(() -> server.json(path, "{" + C + "}"), 400, "not supported yet: " + feature);
+    void namesUnsupportedFeature(String path, String feature) {
+        assertRejected(() -> server.json(path, "{" + C + "}"), 400, "not supported yet: " + feature);
     }
 
     @Test
-    void namesTheFeatureThatIsNotBuiltYetOnAGetToo() {
-        refused(() -> server.get("/read_blob" + Q + "&key=k"), 400, "not supported yet: blobs");
+    void namesUnsupportedFeatureOnGet() {
+        assertRejected(() -> server.get("/read_blob" + Q + "&key=k"), 400, "not supported yet: blobs");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/add", "/search", "/create_database"})
-    void refusesAnotherContentTypeThanJson(String path) {
+    void rejectsNonJsonContentType(String path) {
         for (String type : new String[] {"text/plain", "application/octet-stream"}) {
             var request = HttpRequest.newBuilder(server.uri(path)).header("content-type", type).POST(BodyPublishers.ofString("{" + C + "}")).build();
-            refused(() -> server.send(request), 400, "Content type error: expected Content-Type: application/json, got " + type);
+            assertRejected(() -> server.send(request), 400, "Content type error: expected Content-Type: application/json, got " + type);
         }
         var none = HttpRequest.newBuilder(server.uri(path)).POST(BodyPublishers.ofString("{" + C + "}")).build();
-        refused(() -> server.send(none), 400, "Content type error: expected Content-Type: application/json, got no");
+        assertRejected(() -> server.send(none), 400, "Content type error: expected Content-Type: application/json, got no");
     }
 
     /** The route, the rest of the body with %s for the bad text, and the field that the error must name. */
@@ -224,7 +224,7 @@ class BadInputIT {
             byte[] body = ("{" + C + "," + rest.replace("%s", text) + "}").getBytes(StandardCharsets.ISO_8859_1);
             var request = HttpRequest.newBuilder(server.uri(path)).header("content-type", "application/json")
                     .POST(BodyPublishers.ofByteArray(body)).build();
-            refused(() -> server.send(request), 400, field);
+            assertRejected(() -> server.send(request), 400, field);
         }
     }
 
@@ -232,26 +232,26 @@ class BadInputIT {
     void rejectsInvalidUtf8InAQueryParameter() {
         for (String text : List.of("%ED%A0%BD", "%FF", "%E5%8C")) {
             String path = "/search_binary" + Q + "&dim=2&where=t+%3D+%27" + text + "%27";
-            refused(() -> server.binary(path, TWO), 400, "where must be valid Unicode");
+            assertRejected(() -> server.binary(path, TWO), 400, "where must be valid Unicode");
         }
     }
 
     @Test
-    void refusesABodyAboveItsLimitBeforeReadingIt() {
+    void rejectsOversizedBodyBeforeReadingIt() {
         String padding = " ".repeat(TOO_LARGE);
-        refused(() -> server.json("/add", padding), 413, "JSON payload (1048577 bytes) is larger than allowed (limit: 1048576 bytes).");
-        refused(() -> server.json("/stats", padding), 413, "JSON payload (1048577 bytes) is larger than allowed (limit: 1048576 bytes).");
-        refused(() -> server.binary("/bulk_add_binary" + Q + "&dim=2&n_vectors=1", new byte[TOO_LARGE]), 413, "payload reached size limit");
+        assertRejected(() -> server.json("/add", padding), 413, "JSON payload (1048577 bytes) is larger than allowed (limit: 1048576 bytes).");
+        assertRejected(() -> server.json("/stats", padding), 413, "JSON payload (1048577 bytes) is larger than allowed (limit: 1048576 bytes).");
+        assertRejected(() -> server.binary("/bulk_add_binary" + Q + "&dim=2&n_vectors=1", new byte[TOO_LARGE]), 413, "payload reached size limit");
     }
 
     @Test
-    void refusesAChunkedBodyWhenItPassesItsLimit() {
+    void rejectsChunkedBodyOnceItExceedsLimit() {
         var json = HttpRequest.newBuilder(server.uri("/add")).header("content-type", "application/json")
                 .POST(BodyPublishers.fromPublisher(BodyPublishers.ofString(" ".repeat(2 * TOO_LARGE)))).build();
-        refused(() -> server.send(json), 413, "is larger than allowed");
+        assertRejected(() -> server.send(json), 413, "is larger than allowed");
         var binary = HttpRequest.newBuilder(server.uri("/bulk_add_binary" + Q + "&dim=2&n_vectors=1"))
                 .POST(BodyPublishers.fromPublisher(BodyPublishers.ofByteArray(new byte[2 * TOO_LARGE]))).build();
-        refused(() -> server.send(binary), 413, "payload reached size limit");
+        assertRejected(() -> server.send(binary), 413, "payload reached size limit");
     }
 
     private interface Call {
@@ -259,12 +259,12 @@ class BadInputIT {
     }
 
     /** Asserts that the call is rejected without a stack trace and leaves the stored data unchanged. */
-    private static void refused(Call call, int status, String reason) {
+    private static void assertRejected(Call call, int status, String reason) {
         String before = stored();
-        HttpResponse<byte[]> answer = call.send();
-        assertThat(text(answer)).contains(reason.replace("\"", answer.headers().firstValue("content-type").orElse("").startsWith("application/json") ? "\\\"" : "\""));
-        assertThat(answer.statusCode()).isEqualTo(status);
-        assertThat(text(answer)).doesNotContain("\tat ").doesNotContain("Exception");
+        HttpResponse<byte[]> response = call.send();
+        assertThat(text(response)).contains(reason.replace("\"", response.headers().firstValue("content-type").orElse("").startsWith("application/json") ? "\\\"" : "\""));
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(text(response)).doesNotContain("\tat ").doesNotContain("Exception");
         assertThat(stored()).isEqualTo(before);
     }
 

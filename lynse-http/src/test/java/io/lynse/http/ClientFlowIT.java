@@ -42,7 +42,7 @@ class ClientFlowIT {
     }
 
     /** Builds the default index, as the client does on its first write to a collection that it created. */
-    private static void armDefaultIndex(TestServer server) {
+    private static void buildDefaultIndex(TestServer server) {
         assertThat(server.params("/index_mode", "{" + C + "}").get("index_mode").isNull()).isTrue();
         assertThat(server.params("/collection_shape", "{" + C + "}").get("shape").get(0).asInt()).isPositive();
         server.params("/build_index", "{" + C + ",\"index_mode\":\"FLAT-IP\",\"n_clusters\":null,\"params\":null}");
@@ -57,21 +57,21 @@ class ClientFlowIT {
     }
 
     @Test
-    void onANodeIdsAreGivenByTheServerAboveAllOthers() {
+    void nodeGeneratesIdsAboveAllExistingRows() {
         createCollection(node);
         node.params("/add", "{" + C + ",\"ids\":[\"first\",\"second\"],\"vectors\":[[1,0],[0,1]],\"fields\":null}");
         assertThat(node.params("/max_id", "{" + C + "}").get("max_id").asInt()).isEqualTo(1);
         assertThat(params(node.binary("/bulk_add_binary" + Q + "&dim=2&n_vectors=2&vector_encoding=float32&return_ids=false", ApiIT.floats(1, 1, 2, 2))).get("n_vectors").asInt()).isEqualTo(2);
-        armDefaultIndex(node);
+        buildDefaultIndex(node);
         assertThat(node.params("/head", "{" + C + ",\"n\":4}").get("head").get(1).toString()).isEqualTo("[\"first\",\"second\",2,3]");
     }
 
     @Test
-    void onANodeIntegerIdsTravelInRecords() {
+    void nodeAcceptsIntegerIdsInBinaryRecords() {
         createCollection(node);
         assertThat(params(node.binary("/add_records_binary" + Q + "&dim=2&n_vectors=2&vector_encoding=float32&ids_encoding=range&ids_start=0", ApiIT.floats(1, 0, 0, 1)))
                 .get("ids").toString()).isEqualTo("[0,1]");
-        armDefaultIndex(node);
+        buildDefaultIndex(node);
         assertThat(params(node.binary("/upsert_records_binary" + Q + "&dim=2&n_vectors=1&vector_encoding=float32&ids_encoding=range&ids_start=1", ApiIT.floats(5, 5)))
                 .get("ids").toString()).isEqualTo("[1]");
         assertThat(node.params("/search", "{" + C + ",\"vector\":[1,0],\"k\":1,\"where\":null,\"return_fields\":false,\"nprobe\":10,\"approx\":false,\"eps\":0.0001,"
@@ -81,7 +81,7 @@ class ClientFlowIT {
     }
 
     @Test
-    void aClusterSaysHowIntegerIdsRoute() {
+    void clusterReportsIntegerIdRouting() {
         JsonNode config = createCollection(cluster).get("config");
         assertThat(config.has("integer_id_routing")).isTrue();
         assertThat(config.get("integer_id_routing").isNull()).isTrue();
@@ -96,7 +96,7 @@ class ClientFlowIT {
     void onAClusterIdsAreAllocatedAndSearchesAreBinary() {
         createCollection(cluster);
         assertThat(params(cluster.binary("/bulk_add_binary" + Q + "&dim=2&n_vectors=2&vector_encoding=float32&return_ids=true", ApiIT.floats(1, 0, 0, 1))).get("ids").toString()).isEqualTo("[0,1]");
-        armDefaultIndex(cluster);
+        buildDefaultIndex(cluster);
         assertThat(params(cluster.binary("/add_binary_ids" + Q + "&dim=2&n_vectors=1&ids_encoding=range&ids_start=7&return_ids=false", ApiIT.floats(3, 3))).get("n_vectors").asInt()).isEqualTo(1);
         ByteBuffer block = ByteBuffer.wrap(cluster.binary("/search_binary" + Q + "&dim=2&k=1&return_fields=false&nprobe=10&approx=false&eps=0.0001&vector_encoding=float32",
                 ApiIT.floats(1, 1)).body()).order(ByteOrder.LITTLE_ENDIAN);
@@ -105,7 +105,7 @@ class ClientFlowIT {
     }
 
     @Test
-    void aClustersOpenPathsWrapTheirAnswers() {
+    void clusterWrapsPublicPathResponsesInEnvelope() {
         assertThat(params(cluster.get("/")).get("message").asString()).isEqualTo("LynseDB cluster coordinator");
         assertThat(params(cluster.get("/healthz")).get("status").asString()).isEqualTo("healthy");
         assertThat(params(cluster.get("/readyz")).get("status").asString()).isEqualTo("ready");

@@ -95,14 +95,14 @@ class FailureIT {
     }
 
     @Test
-    void aPartialWriteSaysWhichIdsAreIn() {
-        HttpResponse<byte[]> answer = failing(new LynseError.PartialWrite("group sg1 did not answer", List.of(RowId.of(1)), List.of(RowId.of("x")), List.of(RowId.of(3), RowId.of("y"))));
-        assertThat(answer.statusCode()).isEqualTo(504);
-        assertThat(text(answer)).isEqualTo("{\"code\":\"partial_write\",\"error\":\"group sg1 did not answer\",\"refused\":[\"x\"],\"unknown\":[3,\"y\"],\"written\":[1]}");
+    void partialWriteListsOutcomeOfEachId() {
+        HttpResponse<byte[]> response = failing(new LynseError.PartialWrite("group sg1 did not answer", List.of(RowId.of(1)), List.of(RowId.of("x")), List.of(RowId.of(3), RowId.of("y"))));
+        assertThat(response.statusCode()).isEqualTo(504);
+        assertThat(text(response)).isEqualTo("{\"code\":\"partial_write\",\"error\":\"group sg1 did not answer\",\"refused\":[\"x\"],\"unknown\":[3,\"y\"],\"written\":[1]}");
     }
 
     @Test
-    void aRefusalThatMayPassSaysWhenToRetry() {
+    void temporaryRejectionHasRetryAfter() {
         HttpResponse<byte[]> unavailable = failing(new LynseError.Unavailable("no primary", Duration.ofMillis(2500)));
         assertThat(unavailable.statusCode()).isEqualTo(503);
         assertThat(unavailable.headers().firstValue("retry-after")).hasValue("2");
@@ -112,24 +112,24 @@ class FailureIT {
     }
 
     @Test
-    void ourOwnBugIsA500ThatNamesTheLogEntryAndNothingElse() {
+    void unexpectedExceptionIs500WithOnlyRequestId() {
         FAILURE.set(new IllegalStateException("secret detail"));
-        HttpResponse<byte[]> answer = server.json("/add", ADD);
-        assertThat(answer.statusCode()).isEqualTo(500);
-        assertThat(body(answer).get("code").asString()).isEqualTo("internal_error");
-        assertThat(body(answer).get("request_id").asString()).isEqualTo(answer.headers().firstValue("x-request-id").orElseThrow());
-        assertThat(text(answer)).doesNotContain("secret").doesNotContain("Exception");
+        HttpResponse<byte[]> response = server.json("/add", ADD);
+        assertThat(response.statusCode()).isEqualTo(500);
+        assertThat(body(response).get("code").asString()).isEqualTo("internal_error");
+        assertThat(body(response).get("request_id").asString()).isEqualTo(response.headers().firstValue("x-request-id").orElseThrow());
+        assertThat(text(response)).doesNotContain("secret").doesNotContain("Exception");
     }
 
     /** An I/O error in the service must not be mistaken for a truncated request body, which would be a 400. */
     @Test
-    void aDiskThatCannotBeReadIsNoFaultOfTheCaller() {
+    void diskErrorIs500() {
         FAILURE.set(new UncheckedIOException(new IOException("Input/output error")));
         assertThat(server.json("/add", ADD).statusCode()).isEqualTo(500);
     }
 
     @Test
-    void aBodyThatBreaksOffWritesNothing() throws IOException {
+    void truncatedBodyWritesNothing() throws IOException {
         for (String head : List.of("POST /add HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: " + (ADD.length() + 1) + "\r\n\r\n" + ADD,
                 "POST /bulk_add_binary?database_name=d&collection_name=c&dim=2&n_vectors=1 HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\n12345678")) {
             try (var socket = new Socket(server.uri("/").getHost(), server.uri("/").getPort())) {
@@ -147,7 +147,7 @@ class FailureIT {
     /** A body of 200 KB is kept on the heap, and one of 2 MB off-heap. */
     @ParameterizedTest
     @ValueSource(ints = {25_000, 75_000})
-    void aLargeBodyMoreThanTheBudgetHoldsIsA429AndFitsLater(int rows) throws Exception {
+    void bodyOverRemainingBudgetIs429AndSucceedsLater(int rows) throws Exception {
         String path = "/bulk_add_binary?database_name=d&collection_name=wide&n_vectors=" + rows + "&dim=" + (rows == 25_000 ? 2 : 7);
         server.params("/required_collection", "{\"database_name\":\"d\",\"collection_name\":\"wide\",\"dim\":" + (rows == 25_000 ? 2 : 7) + "}");
         byte[] large = new byte[rows * (rows == 25_000 ? 2 : 7) * Float.BYTES];
@@ -169,14 +169,14 @@ class FailureIT {
         assertThat(WRITES).hasValue(1);
         // A response can arrive just before its request's memory is released.
         Awaitility.await().until(() -> server.binary(path, large).statusCode() == 200);
-        awaitNothingHeld();
+        awaitNoMemoryHeld();
     }
 
     @Test
-    void aBodyThatCouldNeverBeHeldIsA413ThatNamesTheLimit() {
-        HttpResponse<byte[]> answer = server.binary("/bulk_add_binary?database_name=d&collection_name=c&n_vectors=1&dim=1", new byte[4 << 20]);
-        assertThat(answer.statusCode()).isEqualTo(413);
-        assertThat(text(answer)).contains("4194304 bytes, limit 3145728");
+    void bodyOverWholeBudgetIs413ThatNamesLimit() {
+        HttpResponse<byte[]> response = server.binary("/bulk_add_binary?database_name=d&collection_name=c&n_vectors=1&dim=1", new byte[4 << 20]);
+        assertThat(response.statusCode()).isEqualTo(413);
+        assertThat(text(response)).contains("4194304 bytes, limit 3145728");
         assertThat(WRITES).hasValue(0);
     }
 
@@ -185,33 +185,33 @@ class FailureIT {
         "/head", "/tail", "/list_deleted_ids"})
     void aResponseThatIsTooLargeIsNotReportedAsARequestThatIsTooLarge(String path) {
         FAILURE.set(new LynseException(new LynseError.PayloadTooLarge(600, 512)));
-        HttpResponse<byte[]> answer = server.json(path,
+        HttpResponse<byte[]> response = server.json(path,
                 ADD.replace("\"ids\"", "\"vector\":[1,0],\"threshold\":1,\"filter_ids\""));
-        assertThat(answer.statusCode()).as(text(answer)).isEqualTo(413);
-        assertThat(body(answer).get("code").asString()).isEqualTo("response_too_large");
-        assertThat(body(answer).get("error").asString()).contains("600", "512");
+        assertThat(response.statusCode()).as(text(response)).isEqualTo(413);
+        assertThat(body(response).get("code").asString()).isEqualTo("response_too_large");
+        assertThat(body(response).get("error").asString()).contains("600", "512");
         assertThat(body(server.json("/add", ADD)).get("code").asString()).isEqualTo("payload_too_large");
     }
 
     @Test
-    void aBinaryResponseThatIsTooLargeSaysSo() {
+    void oversizedBinaryResponseIsReportedAsSuch() {
         String fields = ",\"fields\":[{\"t\":\"" + "x".repeat(10_000) + "\"}]}";
         for (int id = 0; id < 40; id++) server.params("/add", ADD.replace("[1]", "[" + id + "]").replace("}", fields));
-        HttpResponse<byte[]> answer = server.get("/head_binary?database_name=d&collection_name=c&n=40");
-        assertThat(answer.statusCode()).isEqualTo(413);
-        assertThat(text(answer)).startsWith("The response is too large");
+        HttpResponse<byte[]> response = server.get("/head_binary?database_name=d&collection_name=c&n=40");
+        assertThat(response.statusCode()).isEqualTo(413);
+        assertThat(text(response)).startsWith("The response is too large");
     }
 
     /** Each body takes far more memory on the heap than on the wire. */
     @ParameterizedTest
     @ValueSource(strings = {"{\"database_name\":\"d\",\"collection_name\":\"c\",\"ids\":[%s]}", "{\"database_name\":\"d\",\"collection_name\":\"c\",\"ids\":[1],\"more\":[%s]}"})
-    void jsonThatWouldFillTheHeapIsRefusedWhileItIsRead(String body) {
-        HttpResponse<byte[]> answer = server.json("/delete", body.formatted("7,".repeat(20_000) + "7"));
-        assertThat(answer.statusCode()).isEqualTo(413);
-        awaitNothingHeld();
+    void rejectsJsonThatExceedsHeapBudgetWhileParsing(String body) {
+        HttpResponse<byte[]> response = server.json("/delete", body.formatted("7,".repeat(20_000) + "7"));
+        assertThat(response.statusCode()).isEqualTo(413);
+        awaitNoMemoryHeld();
     }
 
-    private static void awaitNothingHeld() {
+    private static void awaitNoMemoryHeld() {
         Awaitility.await().until(() -> text(server.get("/metrics")),
                 metrics -> metrics.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0") && metrics.contains("lynse_request_memory_bytes{kind=\"off_heap\"} 0.0"));
     }

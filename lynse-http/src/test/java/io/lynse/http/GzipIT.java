@@ -93,7 +93,7 @@ class GzipIT {
     }
 
     @Test
-    void ignoresAHeaderValueThatIsNoContentCoding() throws IOException {
+    void ignoresHeaderValueThatIsNotAContentCoding() throws IOException {
         assertThat(post("/add", "UTF-8", ADD.getBytes(StandardCharsets.UTF_8)).statusCode()).isEqualTo(200);
     }
 

@@ -41,7 +41,7 @@ class IdempotencyKeyIT {
     }
 
     @Test
-    void aRepeatGetsTheFirstAnswerAndIsDoneOnce() {
+    void retryGetsOriginalResponseAndIsAppliedOnce() {
         String add = "{" + C + ",\"ids\":[7],\"vectors\":[[1]]}";
         byte[] first = ok(json("/add", add, "k"));
         assertThat(ok(json("/add", add, "k"))).isEqualTo(first);
@@ -50,7 +50,7 @@ class IdempotencyKeyIT {
     }
 
     @Test
-    void generatedIdsAreTheSameAgain() {
+    void retryReturnsSameGeneratedIds() {
         byte[] first = ok(bulk("k"));
         assertThat(new String(first)).contains("\"ids\":[0,1]");
         assertThat(ok(bulk("k"))).isEqualTo(first);
@@ -77,7 +77,7 @@ class IdempotencyKeyIT {
     }
 
     @Test
-    void deletesAndRestoresAreDoneOnceToo() {
+    void deletesAndRestoresAreAppliedOnce() {
         ok(json("/add", "{" + C + ",\"ids\":[7],\"vectors\":[[1]]}", "k"));
         ok(json("/delete", "{" + C + ",\"ids\":[7]}", "d"));
         ok(json("/restore", "{" + C + ",\"ids\":[7]}", "r"));
@@ -95,20 +95,20 @@ class IdempotencyKeyIT {
     }
 
     @Test
-    void aKeyThatIsNoneIsRefusedByItsNameAndNothingIsWritten() {
+    void rejectsInvalidKeyAndWritesNothing() {
         String add = "{" + C + ",\"ids\":[7],\"vectors\":[[1]]}";
-        for (HttpResponse<byte[]> refused : List.of(
+        for (HttpResponse<byte[]> rejected : List.of(
                 json("/add", add, ""), json("/add", add, "k".repeat(256)), json("/add", add, "a\tb"), json("/add", add, "k", "k"),
                 json("/delete", "{" + C + ",\"ids\":[7]}", ""), bulk(""))) {
-            assertThat(refused.statusCode()).isEqualTo(400);
-            assertThat(body(refused).get("code").asString()).isEqualTo("invalid_argument");
-            assertThat(body(refused).get("error").asString()).startsWith("Idempotency-Key: ");
+            assertThat(rejected.statusCode()).isEqualTo(400);
+            assertThat(body(rejected).get("code").asString()).isEqualTo("invalid_argument");
+            assertThat(body(rejected).get("error").asString()).startsWith("Idempotency-Key: ");
         }
         assertThat(rows()).isZero();
     }
 
     @Test
-    void routesThatWriteNoRowsDoNotLookAtIt() {
+    void routesThatWriteNoRowsIgnoreKey() {
         for (int i = 0; i < 2; i++) {
             assertThat(json("/collection_shape", "{" + C + "}", "k").statusCode()).isEqualTo(200);
             assertThat(json("/required_collection", "{" + C + ",\"dim\":" + (1 + i) + "}", "k").statusCode()).isEqualTo(200);
@@ -119,9 +119,9 @@ class IdempotencyKeyIT {
         return server.params("/collection_shape", "{" + C + "}").get("shape").get(0).asLong();
     }
 
-    private static byte[] ok(HttpResponse<byte[]> answer) {
-        TestServer.params(answer);
-        return answer.body();
+    private static byte[] ok(HttpResponse<byte[]> response) {
+        TestServer.params(response);
+        return response.body();
     }
 
     private static HttpResponse<byte[]> bulk(String... keys) {

@@ -64,9 +64,9 @@ final class InMemoryCollection {
     }
 
     Ids write(RowBatch batch) {
-        int given = batch.vectors().dimension();
-        if (info.dimension() != 0 && info.dimension() != given) {
-            throw InMemoryDatabases.invalid("vectors", "Dimension mismatch: expected " + info.dimension() + ", got " + given);
+        int dimension = batch.vectors().dimension();
+        if (info.dimension() != 0 && info.dimension() != dimension) {
+            throw InMemoryDatabases.invalid("vectors", "Dimension mismatch: expected " + info.dimension() + ", got " + dimension);
         }
         Ids ids = batch.ids() != null ? batch.ids() : Ids.range(stats().maxId() + 1, batch.count());
         if (batch.kind() == WriteKind.ADD) {
@@ -74,15 +74,15 @@ final class InMemoryCollection {
                 throw InMemoryDatabases.invalid("ids", "external id " + id + " already exists");
             });
         }
-        info = new CollectionInfo(info.id(), info.name(), given, info.elementType(), info.description(), info.indexMode());
+        info = new CollectionInfo(info.id(), info.name(), dimension, info.elementType(), info.description(), info.indexMode());
         for (int i = 0; i < batch.count(); i++) put(ids.get(i), batch.vectors().row(i), batch.fields().get(i));
         return ids;
     }
 
     private void put(RowId id, float[] vector, @Nullable Fields fields) {
         Row before = rows.get(id);
-        Fields own = fields != null ? fields : before != null ? before.fields() : Fields.EMPTY;
-        rows.put(id, new Row(id, vector, own, false));
+        Fields storedFields = fields != null ? fields : before != null ? before.fields() : Fields.EMPTY;
+        rows.put(id, new Row(id, vector, storedFields, false));
         if (before != null) return;
         rowsEver++;
         switch (id) {
@@ -91,7 +91,7 @@ final class InMemoryCollection {
         }
     }
 
-    void mark(Ids ids, boolean deleted) {
+    void setDeleted(Ids ids, boolean deleted) {
         ids.toList().forEach(id -> rows.computeIfPresent(id, (_, row) -> new Row(id, row.vector(), row.fields(), deleted)));
     }
 

@@ -20,7 +20,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.IndexMode;
 import io.lynse.model.IndexParameters;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
 public final class InMemoryDatabases implements CatalogOperations, WriteOperations, SearchOperations, ReadOperations, MaintenanceOperations {
 
     private final Map<String, TreeMap<String, InMemoryCollection>> databases = new TreeMap<>();
-    private record Keyed(long digest, Ids ids) {}
+    private record CachedWrite(long digest, Ids ids) {}
 
-    private final Map<List<Object>, Keyed> keyed = new HashMap<>(); // keyed by collection id and idempotency key
+    private final Map<List<Object>, CachedWrite> cachedWrites = new HashMap<>(); // keyed by collection id and idempotency key
     private final boolean cluster;
     private long collectionIds;
-    private @Nullable String doubt;
-    private @Nullable Reading asked;
+    private @Nullable String unconfirmedReason;
+    private @Nullable ReadContext lastRead;
 
     /**
      * Creates an empty instance.
@@ -60,18 +60,18 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     /** Marks all later reads as unconfirmed with the given reason. A null reason makes them confirmed again. */
-    synchronized void doubt(@Nullable String why) {
-        doubt = why;
+    synchronized void unconfirmedReason(@Nullable String why) {
+        unconfirmedReason = why;
     }
 
     /** Returns the options of the last read. */
-    synchronized @Nullable Reading asked() {
-        return asked;
+    synchronized @Nullable ReadContext lastRead() {
+        return lastRead;
     }
 
-    private synchronized void asked(Reading reading) {
-        asked = reading;
-        if (doubt != null) reading.unconfirmed(doubt);
+    private synchronized void lastRead(ReadContext reading) {
+        lastRead = reading;
+        if (unconfirmedReason != null) reading.unconfirmed(unconfirmedReason);
     }
 
     boolean cluster() {
@@ -101,17 +101,17 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
 
     @Override
     public synchronized List<CollectionInfo> listCollections(String database) {
-        return in(database).values().stream().map(InMemoryCollection::info).toList();
+        return collectionsOf(database).values().stream().map(InMemoryCollection::info).toList();
     }
 
     @Override
     public synchronized boolean collectionExists(CollectionName name) {
-        return databases.containsKey(name.database()) && in(name.database()).containsKey(name.collection());
+        return databases.containsKey(name.database()) && collectionsOf(name.database()).containsKey(name.collection());
     }
 
     @Override
     public synchronized CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
-        var all = in(name.database());
+        var all = collectionsOf(name.database());
         if (dropIfExists) all.remove(name.collection());
         InMemoryCollection there = all.get(name.collection());
         if (there == null) {
@@ -131,7 +131,7 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
 
     @Override
     public synchronized void dropCollection(CollectionName name, Deadline deadline) {
-        in(name.database()).remove(name.collection());
+        collectionsOf(name.database()).remove(name.collection());
     }
 
     @Override
@@ -140,8 +140,8 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized CollectionStats stats(CollectionName name, boolean withFieldNames, Reading reading, Deadline deadline) {
-        asked(reading);
+    public synchronized CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
+        lastRead(reading);
         return find(name).stats();
     }
 
@@ -159,21 +159,21 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
 
     @Override
     public synchronized Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
-        return once(name, key, RequestDigest.of(batch), () -> find(name).write(batch));
+        return deduplicate(name, key, RequestDigest.of(batch), () -> find(name).write(batch));
     }
 
     @Override
     public synchronized void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
-        once(name, key, RequestDigest.of(ids, deleted), () -> {
-            find(name).mark(ids, deleted);
+        deduplicate(name, key, RequestDigest.of(ids, deleted), () -> {
+            find(name).setDeleted(ids, deleted);
             return ids;
         });
     }
 
-    private Ids once(CollectionName name, @Nullable IdempotencyKey key, long digest, Supplier<Ids> write) {
+    private Ids deduplicate(CollectionName name, @Nullable IdempotencyKey key, long digest, Supplier<Ids> write) {
         if (key == null) return write.get();
-        Keyed first = keyed.get(List.of(find(name).info().id(), key));
-        if (first == null) keyed.put(List.of(find(name).info().id(), key), first = new Keyed(digest, write.get()));
+        CachedWrite first = cachedWrites.get(List.of(find(name).info().id(), key));
+        if (first == null) cachedWrites.put(List.of(find(name).info().id(), key), first = new CachedWrite(digest, write.get()));
         if (first.digest() != digest) throw new LynseException(new LynseError.KeyReused());
         return first.ids();
     }
@@ -184,15 +184,15 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
-        asked(reading);
+    public synchronized SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        lastRead(reading);
         InMemoryCollection collection = find(name);
         return new SearchResult(collection.search(query.vector(), query.options()), collection.stats().holdsTextIds());
     }
 
     @Override
-    public synchronized BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
-        asked(reading);
+    public synchronized BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        lastRead(reading);
         InMemoryCollection collection = find(name);
         List<Hits> results = new ArrayList<>();
         for (int row = 0; row < queries.count(); row++) results.add(collection.search(queries.row(row), options));
@@ -200,14 +200,14 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {
-        asked(reading);
+    public synchronized Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        lastRead(reading);
         return find(name).read(selection, withVectors, withFields);
     }
 
     @Override
-    public synchronized boolean hasRow(CollectionName name, Ids id, Reading reading, Deadline deadline) {
-        asked(reading);
+    public synchronized boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
+        lastRead(reading);
         return find(name).has(id.get(0));
     }
 
@@ -229,14 +229,14 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
         return cluster ? new StoragePath(null, List.of(new GroupPath("sg0", "http://a:1", "/data/" + name))) : new StoragePath("/data/" + name, List.of());
     }
 
-    private TreeMap<String, InMemoryCollection> in(String database) {
+    private TreeMap<String, InMemoryCollection> collectionsOf(String database) {
         var all = databases.get(database);
         if (all == null) throw new LynseException(new LynseError.NotFound("database", database));
         return all;
     }
 
     private InMemoryCollection find(CollectionName name) {
-        InMemoryCollection collection = in(name.database()).get(name.collection());
+        InMemoryCollection collection = collectionsOf(name.database()).get(name.collection());
         if (collection == null) throw new LynseException(new LynseError.NotFound("collection", name.collection()));
         return collection;
     }

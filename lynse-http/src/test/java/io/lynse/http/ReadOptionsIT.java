@@ -4,9 +4,9 @@ import static io.lynse.http.TestServer.body;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.model.Reading;
-import io.lynse.model.Reading.Consistency;
-import io.lynse.model.Reading.From;
+import io.lynse.model.ReadContext;
+import io.lynse.model.ReadContext.Consistency;
+import io.lynse.model.ReadContext.From;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -70,35 +70,35 @@ class ReadOptionsIT {
     @ParameterizedTest(name = "{0}")
     @FieldSource("JSON")
     void json(String path, String fields) {
-        assertAsked(server.json(path, "{" + C + "," + fields + "}"), Consistency.DEFAULT, From.PRIMARY);
-        assertAsked(server.json(path, "{" + C + "," + fields + ",\"consistency\":\"strong\",\"read_from\":\"any\"}"), Consistency.STRONG, From.ANY);
-        assertAsked(server.json(path + "?read_from=any", "{" + C + "," + fields + ",\"consistency\":null}"), Consistency.DEFAULT, From.ANY);
-        assertAsked(server.json(path + "?consistency=strong&read_from=primary", "{" + C + "," + fields + "}"), Consistency.STRONG, From.PRIMARY);
-        assertRefused(server.json(path, "{" + C + "," + fields + ",\"consistency\":\"weak\"}"), "consistency must be default or strong, not 'weak'");
-        assertRefused(server.json(path + "?read_from=replica", "{" + C + "," + fields + "}"), "read_from must be primary or any, not 'replica'");
-        assertRefused(
+        assertReadOptions(server.json(path, "{" + C + "," + fields + "}"), Consistency.DEFAULT, From.PRIMARY);
+        assertReadOptions(server.json(path, "{" + C + "," + fields + ",\"consistency\":\"strong\",\"read_from\":\"any\"}"), Consistency.STRONG, From.ANY);
+        assertReadOptions(server.json(path + "?read_from=any", "{" + C + "," + fields + ",\"consistency\":null}"), Consistency.DEFAULT, From.ANY);
+        assertReadOptions(server.json(path + "?consistency=strong&read_from=primary", "{" + C + "," + fields + "}"), Consistency.STRONG, From.PRIMARY);
+        assertRejected(server.json(path, "{" + C + "," + fields + ",\"consistency\":\"weak\"}"), "consistency must be default or strong, not 'weak'");
+        assertRejected(server.json(path + "?read_from=replica", "{" + C + "," + fields + "}"), "read_from must be primary or any, not 'replica'");
+        assertRejected(
                 server.json(path + "?consistency=strong", "{" + C + "," + fields + ",\"consistency\":\"default\"}"),
                 "consistency is 'strong' in the query and 'default' in the body");
         HttpResponse<byte[]> mistyped = server.json(path, "{" + C + "," + fields + ",\"consistency\":7}");
         assertThat(mistyped.statusCode()).isEqualTo(400);
-        assertTold(() -> server.json(path, "{" + C + "," + fields + "}"));
+        assertUnconfirmedHeader(() -> server.json(path, "{" + C + "," + fields + "}"));
     }
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("BINARY")
     void binary(String path, boolean post) {
-        assertAsked(send(path, post), Consistency.DEFAULT, From.PRIMARY);
-        assertAsked(send(path + "&consistency=strong&read_from=any", post), Consistency.STRONG, From.ANY);
+        assertReadOptions(send(path, post), Consistency.DEFAULT, From.PRIMARY);
+        assertReadOptions(send(path + "&consistency=strong&read_from=any", post), Consistency.STRONG, From.ANY);
         HttpResponse<byte[]> refused = send(path + "&read_from=", post);
         assertThat(refused.statusCode()).isEqualTo(400);
         assertThat(new String(refused.body())).contains("read_from must be primary or any, not ''");
-        assertTold(() -> send(path, post));
+        assertUnconfirmedHeader(() -> send(path, post));
     }
 
     @Test
-    void aWriteHasNoUseForThem() {
-        HttpResponse<byte[]> answer = server.json("/upsert?consistency=strong", "{" + C + ",\"ids\":[1],\"vectors\":[[1]]}");
-        assertThat(answer.statusCode()).isEqualTo(200);
+    void writesIgnoreReadOptions() {
+        HttpResponse<byte[]> response = server.json("/upsert?consistency=strong", "{" + C + ",\"ids\":[1],\"vectors\":[[1]]}");
+        assertThat(response.statusCode()).isEqualTo(200);
     }
 
     private static HttpResponse<byte[]> send(String path, boolean post) {
@@ -109,26 +109,26 @@ class ReadOptionsIT {
         HttpResponse<byte[]> send();
     }
 
-    private static void assertTold(Request request) {
-        DATABASES.doubt("read could not be confirmed");
+    private static void assertUnconfirmedHeader(Request request) {
+        DATABASES.unconfirmedReason("read could not be confirmed");
         try {
             assertThat(request.send().headers().firstValue(HEADER)).hasValue("read could not be confirmed");
         } finally {
-            DATABASES.doubt(null);
+            DATABASES.unconfirmedReason(null);
         }
     }
 
-    private static void assertAsked(HttpResponse<byte[]> answer, Consistency consistency, From from) {
-        assertThat(answer.statusCode()).as(new String(answer.body())).isEqualTo(200);
-        assertThat(answer.headers().firstValue(HEADER)).isEmpty();
-        Reading asked = Objects.requireNonNull(DATABASES.asked());
+    private static void assertReadOptions(HttpResponse<byte[]> response, Consistency consistency, From from) {
+        assertThat(response.statusCode()).as(new String(response.body())).isEqualTo(200);
+        assertThat(response.headers().firstValue(HEADER)).isEmpty();
+        ReadContext asked = Objects.requireNonNull(DATABASES.lastRead());
         assertThat(asked.consistency()).isEqualTo(consistency);
         assertThat(asked.from()).isEqualTo(from);
     }
 
-    private static void assertRefused(HttpResponse<byte[]> answer, String reason) {
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(body(answer).path("code").asString()).isEqualTo("invalid_argument");
-        assertThat(body(answer).path("error").asString()).contains(reason);
+    private static void assertRejected(HttpResponse<byte[]> response, String reason) {
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(body(response).path("code").asString()).isEqualTo("invalid_argument");
+        assertThat(body(response).path("error").asString()).contains(reason);
     }
 }

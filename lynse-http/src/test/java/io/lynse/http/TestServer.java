@@ -3,7 +3,7 @@ package io.lynse.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.http.app.HttpApi;
-import io.lynse.http.app.ServiceFace;
+import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
 import java.io.IOException;
 import java.net.URI;
@@ -47,7 +47,7 @@ public final class TestServer implements AutoCloseable {
 
     /** @param coordinator whether the server presents itself as a coordinator instead of a standalone node */
     public TestServer(Backend backend, boolean coordinator, Map<String, Object> settings) {
-        ServiceFace face = coordinator ? ServiceFace.coordinator(() -> true) : ServiceFace.node(Path.of("/data"), () -> true);
+        ServiceInfo serviceInfo = coordinator ? ServiceInfo.coordinator(() -> true) : ServiceInfo.node(Path.of("/data"), () -> true);
         var properties = new LinkedHashMap<String, Object>();
         properties.put("server.address", "127.0.0.1");
         properties.put("server.port", 0);
@@ -56,7 +56,7 @@ public final class TestServer implements AutoCloseable {
         SpringApplication application = HttpApi.application(App.class, properties);
         application.addInitializers(starting -> {
             starting.getBeanFactory().registerSingleton("backend", backend);
-            starting.getBeanFactory().registerSingleton("face", face);
+            starting.getBeanFactory().registerSingleton("face", serviceInfo);
         });
         context = application.run();
         base = URI.create("http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port"));
@@ -87,20 +87,20 @@ public final class TestServer implements AutoCloseable {
         return params(json(path, body));
     }
 
-    public static JsonNode params(HttpResponse<byte[]> answer) {
-        JsonNode body = body(answer);
-        assertThat(answer.statusCode()).as("%s", body).isEqualTo(200);
-        assertThat(answer.headers().firstValue("content-type")).hasValue("application/json");
+    public static JsonNode params(HttpResponse<byte[]> response) {
+        JsonNode body = body(response);
+        assertThat(response.statusCode()).as("%s", body).isEqualTo(200);
+        assertThat(response.headers().firstValue("content-type")).hasValue("application/json");
         assertThat(body.get("status").asString()).isEqualTo("success");
         return body.get("params");
     }
 
-    public static JsonNode body(HttpResponse<byte[]> answer) {
-        return JsonMapper.shared().readTree(answer.body());
+    public static JsonNode body(HttpResponse<byte[]> response) {
+        return JsonMapper.shared().readTree(response.body());
     }
 
-    public static String text(HttpResponse<byte[]> answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
+    public static String text(HttpResponse<byte[]> response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
     public HttpResponse<byte[]> send(HttpRequest request) {

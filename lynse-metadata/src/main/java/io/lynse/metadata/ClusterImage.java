@@ -62,14 +62,14 @@ public record ClusterImage(
 
     /** Returns this image as the start of a new history, after the metadata was lost. The image may lack the latest changes. Its counters therefore skip ahead, so that no value is reused, and all replicas are marked stale. */
     public ClusterImage recovered() {
-        var distrusted = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
-        groups.forEach((id, group) -> distrusted.put(id, new ShardGroupImage(id, group.primary(), group.epoch(), group.version() + RECOVERY_GAP,
+        var staleGroups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
+        groups.forEach((id, group) -> staleGroups.put(id, new ShardGroupImage(id, group.primary(), group.epoch(), group.version() + RECOVERY_GAP,
                 group.replicas().stream().map(replica -> new ReplicaImage(replica.member(), ReplicaState.STALE)).toList(), group.floor())));
         // If no coordinator ever took the lease, the recovered cluster needs none either.
-        var nobody = lease.epoch().equals(LeaseEpoch.NONE) ? LeaseImage.NONE : new LeaseImage(new LeaseEpoch(lease.epoch().value() + RECOVERY_GAP), null, 0);
+        var vacantLease = lease.epoch().equals(LeaseEpoch.NONE) ? LeaseImage.NONE : new LeaseImage(new LeaseEpoch(lease.epoch().value() + RECOVERY_GAP), null, 0);
         return new ClusterImage(
-                clusterId, metaEpoch + RECOVERY_GAP, bucketCount, durability, databases, collections, distrusted,
-                nextCollectionId + RECOVERY_GAP, nobody, Map.of());
+                clusterId, metaEpoch + RECOVERY_GAP, bucketCount, durability, databases, collections, staleGroups,
+                nextCollectionId + RECOVERY_GAP, vacantLease, Map.of());
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {
@@ -101,38 +101,38 @@ public record ClusterImage(
         return switch (record) {
             case MetadataRecord.DatabaseCreated(String database) -> withDatabases(changed(databases, set -> set.add(database)), collections);
             case MetadataRecord.DatabaseDropped(String database) -> {
-                var left = new TreeMap<>(collections);
-                left.values().removeIf(collection -> collection.name().database().equals(database));
-                yield withDatabases(changed(databases, set -> set.remove(database)), left);
+                var remaining = new TreeMap<>(collections);
+                remaining.values().removeIf(collection -> collection.name().database().equals(database));
+                yield withDatabases(changed(databases, set -> set.remove(database)), remaining);
             }
             case MetadataRecord.CollectionDeclared(CollectionImage declared) -> {
-                var more = new TreeMap<>(collections);
-                more.put(declared.name().toString(), declared);
+                var extended = new TreeMap<>(collections);
+                extended.put(declared.name().toString(), declared);
                 yield new ClusterImage(
-                        clusterId, metaEpoch + 1, bucketCount, durability, databases, more, groups,
+                        clusterId, metaEpoch + 1, bucketCount, durability, databases, extended, groups,
                         Math.max(nextCollectionId, declared.id().value() + 1), lease, coordinators);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) -> {
-                var left = new TreeMap<>(collections);
-                left.values().removeIf(collection -> collection.id().equals(id));
-                yield withDatabases(databases, left);
+                var remaining = new TreeMap<>(collections);
+                remaining.values().removeIf(collection -> collection.id().equals(id));
+                yield withDatabases(databases, remaining);
             }
             case MetadataRecord.DimensionFixed(CollectionId id, int dimension) -> with(id, old -> old.withDimension(dimension));
             case MetadataRecord.IndexSet(CollectionId id, var mode, String parameters) -> with(id, old -> old.withIndex(mode, parameters));
             case MetadataRecord.DescriptionUpdated(CollectionId id, String text) -> with(id, old -> old.withDescription(text));
             case MetadataRecord.IdsAllocated(CollectionId id, long first, long count) -> with(id, old -> old.withNextId(first + count));
             case MetadataRecord.GroupAdded(ShardGroupImage added) -> {
-                var more = new LinkedHashMap<>(groups);
-                more.put(added.id(), added);
-                yield withGroups(more);
+                var extended = new LinkedHashMap<>(groups);
+                extended.put(added.id(), added);
+                yield withGroups(extended);
             }
             case MetadataRecord.ReplicasChanged(ShardGroupId group, var replicas) -> with(group, old -> old.withReplicas(replicas));
-            case MetadataRecord.MinActiveMembersSet(int least) -> {
+            case MetadataRecord.MinActiveMembersSet(int minimum) -> {
                 // Increment every group's version, so that a MarkStale proposed under the old minimum is rejected and must be decided again.
-                var settled = new LinkedHashMap<>(groups);
-                settled.replaceAll((_, group) -> group.withReplicas(group.replicas()));
+                var bumped = new LinkedHashMap<>(groups);
+                bumped.replaceAll((_, group) -> group.withReplicas(group.replicas()));
                 yield new ClusterImage(
-                        clusterId, metaEpoch + 1, bucketCount, new Durability(durability.mirrors(), least), databases, collections, settled,
+                        clusterId, metaEpoch + 1, bucketCount, new Durability(durability.synchronous(), minimum), databases, collections, bumped,
                         nextCollectionId, lease, coordinators);
             }
             case MetadataRecord.NodeBound(ShardGroupId group, String uri, NodeId node) ->
@@ -143,14 +143,14 @@ public record ClusterImage(
                 with(group, old -> old.marked(member, state, floor));
             case MetadataRecord.LeaseChanged(LeaseImage next) -> with(next, coordinators);
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) -> {
-                var more = new LinkedHashMap<>(coordinators);
-                more.put(announced.process(), announced); // a known coordinator keeps its position
-                yield with(lease, more);
+                var extended = new LinkedHashMap<>(coordinators);
+                extended.put(announced.process(), announced); // a known coordinator keeps its position
+                yield with(lease, extended);
             }
             case MetadataRecord.CoordinatorRetired(LeaseImage.Holder process) -> {
-                var left = new LinkedHashMap<>(coordinators);
-                left.remove(process);
-                yield with(lease, left);
+                var remaining = new LinkedHashMap<>(coordinators);
+                remaining.remove(process);
+                yield with(lease, remaining);
             }
         };
     }

@@ -127,9 +127,9 @@ public sealed interface Command {
     record RetireCoordinator(LeaseImage.Holder process, long announcements) implements Command {}
 
     /** A command of the leading coordinator, fenced by its lease epoch. Rejected if the lease has changed hands since. */
-    record Led(LeaseEpoch lease, Command command) implements Command {
-        public Led {
-            if (command instanceof Led) throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
+    record UnderLease(LeaseEpoch lease, Command command) implements Command {
+        public UnderLease {
+            if (command instanceof UnderLease) throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
         }
     }
 }

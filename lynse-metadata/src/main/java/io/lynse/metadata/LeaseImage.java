@@ -43,7 +43,7 @@ public record LeaseImage(LeaseEpoch epoch, @Nullable Holder holder, long renewal
     }
 
     /** Returns whether the given process holds the lease in the given epoch. */
-    public boolean isHeld(Holder by, LeaseEpoch in) {
-        return by.equals(holder) && epoch.equals(in);
+    public boolean isHeld(Holder process, LeaseEpoch leaseEpoch) {
+        return process.equals(holder) && epoch.equals(leaseEpoch);
     }
 }

@@ -4,7 +4,7 @@ package io.lynse.metadata;
 public record ReplicaImage(MemberImage member, ReplicaState state) {
 
     /** Binds this replica to a node. The first node at the address keeps the configured state. A node that replaces a known one is stale. */
-    ReplicaImage boundTo(MemberImage met) {
-        return new ReplicaImage(met, member.bound() && !member.equals(met) ? ReplicaState.STALE : state);
+    ReplicaImage boundTo(MemberImage observed) {
+        return new ReplicaImage(observed, member.bound() && !member.equals(observed) ? ReplicaState.STALE : state);
     }
 }

@@ -40,7 +40,7 @@ public record ShardGroupImage(
     }
 
     /** Returns whether writes can continue without the member, because it is not in sync or enough other members are. */
-    public boolean spares(MemberImage member, int minActiveMembers) {
+    public boolean canSpare(MemberImage member, int minActiveMembers) {
         return !activeMembers().contains(member) || activeMembers().size() > minActiveMembers;
     }
 
@@ -69,13 +69,13 @@ public record ShardGroupImage(
 
     /** Returns this group with the address bound to the node. A replica becomes stale if another node was bound to its address. */
     ShardGroupImage bound(String uri, NodeId node) {
-        var met = new MemberImage(uri, node);
+        var observed = new MemberImage(uri, node);
         return new ShardGroupImage(
                 id,
-                primary.uri().equals(uri) ? met : primary,
+                primary.uri().equals(uri) ? observed : primary,
                 epoch,
                 version + 1,
-                replicas.stream().map(replica -> replica.member().uri().equals(uri) ? replica.boundTo(met) : replica).toList(),
+                replicas.stream().map(replica -> replica.member().uri().equals(uri) ? replica.boundTo(observed) : replica).toList(),
                 floor);
     }
 

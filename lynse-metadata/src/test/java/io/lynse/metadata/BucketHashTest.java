@@ -31,7 +31,7 @@ class BucketHashTest {
         "'', b4b2797457a0a6e4",
         "abc, 5995d533d814bbd8",
     })
-    void hashesAsTheContractSays(String text, String hex) {
+    void matchesContractTestVectors(String text, String hex) {
         assertThat(Long.toHexString(BucketHash.hash(text))).isEqualTo(hex);
     }
 
@@ -43,7 +43,7 @@ class BucketHashTest {
 
     @ParameterizedTest
     @CsvSource({"doc-1, 3301", "héllo, 2332"})
-    void findsTheBucketOfAText(String id, int bucket) {
+    void findsTheBucketOfAString(String id, int bucket) {
         assertThat(new BucketHash(NAME, 4096).bucketOf(RowId.of(id))).isEqualTo(bucket);
     }
 
@@ -54,7 +54,7 @@ class BucketHashTest {
     }
 
     @Test
-    void everyFormOfAnIdRoutesAlike() {
+    void allIdRepresentationsRouteAlike() {
         var hash = new BucketHash(NAME, 4096);
         int[] expected = IntStream.range(0, 50).map(hash::bucketOf).toArray();
         assertThat(hash.bucketsOf(Ids.range(0, 50))).isEqualTo(expected);
@@ -64,7 +64,7 @@ class BucketHashTest {
     }
 
     @Test
-    void theTextOfANumberIsAnotherIdThanTheNumber() {
+    void numericStringHashesDifferentlyFromInteger() {
         var hash = new BucketHash(NAME, 1 << 30);
         assertThat(hash.bucketOf(RowId.of("5"))).isNotEqualTo(hash.bucketOf(RowId.of(5)));
     }

@@ -14,19 +14,19 @@ class BucketTableTest {
     private static final ShardGroupId C = new ShardGroupId("c");
 
     @Test
-    void bucketsAreDealtOutInTurn() {
+    void assignsBucketsRoundRobin() {
         assertThat(BucketTable.striped(List.of(A, B, C), 7).names()).containsExactly("a", "b", "c", "a", "b", "c", "a");
     }
 
     @Test
-    void aTableReadBackIsTheSame() {
+    void roundTripsThroughGroupNames() {
         var table = BucketTable.striped(List.of(A, B), 4096);
         var readBack = BucketTable.of(table.names().stream().map(ShardGroupId::new).toList());
         assertThat(readBack).isEqualTo(table).hasSameHashCodeAs(table);
     }
 
     @Test
-    void anyTableIsKept() {
+    void keepsArbitraryAssignment() {
         var table = BucketTable.of(List.of(B, B, A, B));
         assertThat(table.groups()).containsExactly(B, A);
         assertThat(table.groupOf(2)).isEqualTo(A);
@@ -40,7 +40,7 @@ class BucketTableTest {
     }
 
     @Test
-    void aTableWithoutBucketsIsRefused() {
+    void rejectsTableWithoutBucketsOrGroups() {
         assertThatThrownBy(() -> BucketTable.striped(List.of(A), 0)).hasMessage("bucket_count must be at least 1: 0");
         assertThatThrownBy(() -> BucketTable.striped(List.of(), 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> BucketTable.of(List.of())).isInstanceOf(IllegalArgumentException.class);

@@ -38,25 +38,25 @@ class DecisionTest {
     // The same groups, with min_active_members 2.
     static final ClusterImage NEEDS_TWO = ClusterImage.initial("cluster-1", 8, new Durability(true, 2), List.copyOf(EMPTY.groups().values()));
     // The same groups, with database db and collection docs (id 1, dimension 4).
-    static final ClusterImage FILLED = after(EMPTY, new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, SPEC, IndexMode.DEFAULT));
-    static final ClusterImage UNFIXED = after(
+    static final ClusterImage WITH_COLLECTION = after(EMPTY, new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, SPEC, IndexMode.DEFAULT));
+    static final ClusterImage WITHOUT_DIMENSION = after(
             EMPTY, new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, new CollectionSpec(0, ElementType.FLOAT32, null), null));
 
-    static final List<Arguments> REFUSALS = List.of(
+    static final List<Arguments> REJECTIONS = List.of(
             arguments("collection in a missing database", EMPTY, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.NotFound("database", "db")),
-            arguments("duplicate collection name", FILLED, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.AlreadyExists("collection", "docs")),
+            arguments("duplicate collection name", WITH_COLLECTION, new Command.DeclareCollection(DOCS, SPEC, null), new LynseError.AlreadyExists("collection", "docs")),
             arguments("dropping a collection in a missing database", EMPTY, new Command.DropCollection(DOCS), new LynseError.NotFound("database", "db")),
-            arguments("changing a fixed dimension", FILLED, new Command.FixDimension(ONE, 5), LynseError.invalid("vectors", "Dimension mismatch: expected 4, got 5")),
-            arguments("dimension below 1", UNFIXED, new Command.FixDimension(ONE, 0), LynseError.invalid("dim", "a dimension must be at least 1: 0")),
-            arguments("fixing a dimension above the maximum", UNFIXED, new Command.FixDimension(ONE, 16_385),
+            arguments("changing a fixed dimension", WITH_COLLECTION, new Command.FixDimension(ONE, 5), LynseError.invalid("vectors", "Dimension mismatch: expected 4, got 5")),
+            arguments("dimension below 1", WITHOUT_DIMENSION, new Command.FixDimension(ONE, 0), LynseError.invalid("dim", "a dimension must be at least 1: 0")),
+            arguments("fixing a dimension above the maximum", WITHOUT_DIMENSION, new Command.FixDimension(ONE, 16_385),
                     LynseError.invalid("vectors", "vector dimension must be between 1 and 16384, got 16385")),
-            arguments("declaring a dimension above the maximum", FILLED,
+            arguments("declaring a dimension above the maximum", WITH_COLLECTION,
                     new Command.DeclareCollection(new CollectionName("db", "long"), new CollectionSpec(16_385, ElementType.FLOAT32, null), null),
                     LynseError.invalid("dim", "dim must be at most 16384, got 16385")),
             arguments("index on an unknown collection", EMPTY, new Command.SetIndex(ONE, null, "{}"), new LynseError.NotFound("collection", "1")),
             arguments("ids for an unknown collection", EMPTY, new Command.AllocateIds(ONE, 1, 0), new LynseError.NotFound("collection", "1")),
-            arguments("empty id block", FILLED, new Command.AllocateIds(ONE, 0, 0), LynseError.invalid("n_vectors", "at least one id must be requested: 0")),
-            arguments("id space exhausted", FILLED, new Command.AllocateIds(ONE, 2, Long.MAX_VALUE - 1), new LynseError.Conflict("collection db/docs has no integer ids left")),
+            arguments("empty id block", WITH_COLLECTION, new Command.AllocateIds(ONE, 0, 0), LynseError.invalid("n_vectors", "at least one id must be requested: 0")),
+            arguments("id space exhausted", WITH_COLLECTION, new Command.AllocateIds(ONE, 2, Long.MAX_VALUE - 1), new LynseError.Conflict("collection db/docs has no integer ids left")),
             arguments("different node at the primary's address", EMPTY, new Command.BindNode(SG0, "http://a:1", new NodeId("wiped")),
                     new LynseError.Conflict("shard group sg0 expects the primary http://a:1 (node node-a), not node wiped")),
             arguments("binding a copied data directory", EMPTY, new Command.BindNode(SG1, "http://d:1", new NodeId("node-a")),
@@ -80,7 +80,7 @@ class DecisionTest {
             arguments("removing a replica from an unknown group", EMPTY, new Command.RemoveReplica(new ShardGroupId("sg9"), "http://b:1"), new LynseError.NotFound("shard group", "sg9")),
             arguments("removing the primary", EMPTY, new Command.RemoveReplica(SG0, "http://a:1"),
                     new LynseError.Conflict("http://a:1 is the primary of shard group sg0: switch over to another member first")),
-            arguments("too many replicas", full(), new Command.AddReplica(SG1, "http://e:1"), new LynseError.Conflict("a shard group can have at most 16 replicas")),
+            arguments("too many replicas", withMaximumReplicas(), new Command.AddReplica(SG1, "http://e:1"), new LynseError.Conflict("a shard group can have at most 16 replicas")),
             arguments("removing a replica that min_active_members requires", NEEDS_TWO, new Command.RemoveReplica(SG0, "http://b:1"),
                     new LynseError.Conflict("shard group sg0 would have 1 active members, but min_active_members is 2: add another replica first")),
             arguments("moving the primary while another member is in sync", EMPTY, new Command.MoveMember(SG0, A, "http://e:1", new Epoch(7), new Epoch(7)),
@@ -96,15 +96,15 @@ class DecisionTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("REJECTIONS")
-    void refuses(String rule, ClusterImage image, Command command, LynseError error) {
-        assertThat(Decision.decide(image, command)).isEqualTo(new Decision.Refused(error));
+    void rejects(String rule, ClusterImage image, Command command, LynseError error) {
+        assertThat(Decision.decide(image, command)).isEqualTo(new Decision.Rejected(error));
     }
 
-    static final List<Arguments> NOTHING = List.of(
-            arguments("creating an existing database", FILLED, new Command.CreateDatabase("db")),
+    static final List<Arguments> NO_OPS = List.of(
+            arguments("creating an existing database", WITH_COLLECTION, new Command.CreateDatabase("db")),
             arguments("dropping a missing database", EMPTY, new Command.DropDatabase("db")),
-            arguments("dropping a missing collection", FILLED, new Command.DropCollection(new CollectionName("db", "other"))),
-            arguments("fixing the same dimension again", FILLED, new Command.FixDimension(ONE, 4)),
+            arguments("dropping a missing collection", WITH_COLLECTION, new Command.DropCollection(new CollectionName("db", "other"))),
+            arguments("fixing the same dimension again", WITH_COLLECTION, new Command.FixDimension(ONE, 4)),
             arguments("adding an existing group with different roles", EMPTY, new Command.AddGroup(SG0, "http://c:1", List.of("http://a:1", "http://b:1"))),
             arguments("adding an existing replica", EMPTY, new Command.AddReplica(SG0, "http://b:1")),
             arguments("removing a missing replica", EMPTY, new Command.RemoveReplica(SG0, "http://e:1")),
@@ -118,47 +118,47 @@ class DecisionTest {
     }
 
     @Test
-    void anAddedReplicaIsStaleAndMeetsItsNodeLater() {
-        ShardGroupImage now = after(EMPTY, new Command.AddReplica(SG0, "http://e:1")).group(SG0);
-        assertThat(now.replicas()).startsWith(new ReplicaImage(B, ReplicaState.ACTIVE)).endsWith(new ReplicaImage(new MemberImage("http://e:1", null), ReplicaState.STALE));
-        assertThat(now.version()).as("the new version invalidates earlier proposals").isEqualTo(4);
+    void addedReplicaIsStaleAndUnbound() {
+        ShardGroupImage updated = after(EMPTY, new Command.AddReplica(SG0, "http://e:1")).group(SG0);
+        assertThat(updated.replicas()).startsWith(new ReplicaImage(B, ReplicaState.ACTIVE)).endsWith(new ReplicaImage(new MemberImage("http://e:1", null), ReplicaState.STALE));
+        assertThat(updated.version()).as("the new version invalidates earlier proposals").isEqualTo(4);
     }
 
     @Test
-    void aRemovedReplicaIsNoMemberAnyMoreEvenIfItWasActive() {
-        ShardGroupImage now = after(EMPTY, new Command.RemoveReplica(SG0, "http://b:1")).group(SG0);
-        assertThat(now.members()).containsExactly(A, C);
-        assertThat(now.version()).isEqualTo(4);
+    void removesActiveAndStaleReplicas() {
+        ShardGroupImage updated = after(EMPTY, new Command.RemoveReplica(SG0, "http://b:1")).group(SG0);
+        assertThat(updated.members()).containsExactly(A, C);
+        assertThat(updated.version()).isEqualTo(4);
         assertThat(after(NEEDS_TWO, new Command.RemoveReplica(SG0, "http://c:1")).group(SG0).members()).as("writes do not need a stale replica").containsExactly(A, B);
     }
 
     @Test
-    void aReplicaThatMovesIsStaleThere() {
-        ShardGroupImage now = after(EMPTY, new Command.MoveMember(SG0, B, "http://e:1", new Epoch(7), new Epoch(7))).group(SG0);
-        assertThat(now.primary()).isEqualTo(A);
-        assertThat(now.epoch()).isEqualTo(new Epoch(7));
-        assertThat(now.replicas()).containsExactlyInAnyOrder(
+    void movedReplicaBecomesStale() {
+        ShardGroupImage updated = after(EMPTY, new Command.MoveMember(SG0, B, "http://e:1", new Epoch(7), new Epoch(7))).group(SG0);
+        assertThat(updated.primary()).isEqualTo(A);
+        assertThat(updated.epoch()).isEqualTo(new Epoch(7));
+        assertThat(updated.replicas()).containsExactlyInAnyOrder(
                 new ReplicaImage(C, ReplicaState.STALE), new ReplicaImage(new MemberImage("http://e:1", B.nodeId()), ReplicaState.STALE));
     }
 
     @Test
-    void aPrimaryThatIsAloneLeadsFromItsNewAddressInANewEpoch() {
-        ClusterImage met = after(EMPTY, new Command.BindNode(SG1, D.uri(), new NodeId("node-d")));
-        ShardGroupImage now = after(met, new Command.MoveMember(SG1, new MemberImage(D.uri(), new NodeId("node-d")), "http://e:1", new Epoch(1), new Epoch(4))).group(SG1);
-        assertThat(now.primary()).isEqualTo(new MemberImage("http://e:1", new NodeId("node-d")));
-        assertThat(now.epoch()).isEqualTo(new Epoch(5));
-        assertThat(now.replicas()).isEqualTo(met.group(SG1).replicas());
+    void movedSolePrimaryStartsNewEpoch() {
+        ClusterImage bound = after(EMPTY, new Command.BindNode(SG1, D.uri(), new NodeId("node-d")));
+        ShardGroupImage updated = after(bound, new Command.MoveMember(SG1, new MemberImage(D.uri(), new NodeId("node-d")), "http://e:1", new Epoch(1), new Epoch(4))).group(SG1);
+        assertThat(updated.primary()).isEqualTo(new MemberImage("http://e:1", new NodeId("node-d")));
+        assertThat(updated.epoch()).isEqualTo(new Epoch(5));
+        assertThat(updated.replicas()).isEqualTo(bound.group(SG1).replicas());
     }
 
     @Test
-    void aGroupSparesWhomWritesDoNotNeed() {
+    void canSpareOnlyMembersThatWritesDoNotNeed() {
         ShardGroupImage group = EMPTY.group(SG0);
-        assertThat(group.spares(B, 1)).isTrue();
-        assertThat(group.spares(B, 2)).isFalse();
-        assertThat(group.spares(C, 2)).as("writes do not need a stale replica").isTrue();
+        assertThat(group.canSpare(B, 1)).isTrue();
+        assertThat(group.canSpare(B, 2)).isFalse();
+        assertThat(group.canSpare(C, 2)).as("writes do not need a stale replica").isTrue();
     }
 
-    private static ClusterImage full() {
+    private static ClusterImage withMaximumReplicas() {
         ClusterImage image = EMPTY;
         for (int i = 0; i < Decision.REPLICAS_MAX; i++) image = after(image, new Command.AddReplica(SG1, "http://r" + i + ":1"));
         return image;
@@ -166,7 +166,7 @@ class DecisionTest {
 
     @Test
     void aCollectionIsDeclaredWithItsBuckets() {
-        CollectionImage docs = Objects.requireNonNull(FILLED.collection(DOCS));
+        CollectionImage docs = Objects.requireNonNull(WITH_COLLECTION.collection(DOCS));
         assertThat(docs.id()).isEqualTo(ONE);
         assertThat(docs.dimension()).isEqualTo(4);
         assertThat(docs.indexMode()).isEqualTo(IndexMode.DEFAULT);
@@ -174,10 +174,10 @@ class DecisionTest {
     }
 
     @Test
-    void aNewGroupIsUsedByNewCollectionsAlone() {
+    void onlyNewCollectionsUseNewGroup() {
         var sg2 = new ShardGroupId("sg2");
         var later = new CollectionName("db", "later");
-        ClusterImage image = after(FILLED, new Command.AddGroup(sg2, "http://e:1", List.of("http://f:1")), new Command.DeclareCollection(later, SPEC, null));
+        ClusterImage image = after(WITH_COLLECTION, new Command.AddGroup(sg2, "http://e:1", List.of("http://f:1")), new Command.DeclareCollection(later, SPEC, null));
         assertThat(image.group(sg2)).isEqualTo(new ShardGroupImage(sg2, new MemberImage("http://e:1", null), new Epoch(1), 1,
                 List.of(new ReplicaImage(new MemberImage("http://f:1", null), ReplicaState.STALE))));
         assertThat(Objects.requireNonNull(image.collection(DOCS)).table()).isEqualTo(BucketTable.striped(List.of(SG0, SG1), 8));
@@ -185,33 +185,33 @@ class DecisionTest {
     }
 
     @Test
-    void aNameThatCameBackIsANewCollection() {
-        ClusterImage again = after(FILLED, new Command.DropCollection(DOCS), new Command.DeclareCollection(DOCS, SPEC, null));
+    void recreatedCollectionGetsNewId() {
+        ClusterImage again = after(WITH_COLLECTION, new Command.DropCollection(DOCS), new Command.DeclareCollection(DOCS, SPEC, null));
         assertThat(again.collection(DOCS)).extracting(CollectionImage::id).isEqualTo(new CollectionId(2));
         ClusterImage wholeDatabase = after(
-                FILLED, new Command.DropDatabase("db"), new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, SPEC, null));
+                WITH_COLLECTION, new Command.DropDatabase("db"), new Command.CreateDatabase("db"), new Command.DeclareCollection(DOCS, SPEC, null));
         assertThat(wholeDatabase.collection(DOCS)).extracting(CollectionImage::id).isEqualTo(new CollectionId(2));
     }
 
     @Test
-    void aDroppedDatabaseTakesItsCollectionsAlong() {
-        ClusterImage two = after(FILLED, new Command.CreateDatabase("db2"), new Command.DeclareCollection(new CollectionName("db2", "docs"), SPEC, null));
-        ClusterImage left = after(two, new Command.DropDatabase("db"));
-        assertThat(left.databases()).containsExactly("db2");
-        assertThat(left.collections().keySet()).containsExactly("db2/docs");
+    void droppingDatabaseDropsItsCollections() {
+        ClusterImage two = after(WITH_COLLECTION, new Command.CreateDatabase("db2"), new Command.DeclareCollection(new CollectionName("db2", "docs"), SPEC, null));
+        ClusterImage remaining = after(two, new Command.DropDatabase("db"));
+        assertThat(remaining.databases()).containsExactly("db2");
+        assertThat(remaining.collections().keySet()).containsExactly("db2/docs");
     }
 
     @Test
     void theFirstInsertFixesTheDimension() {
-        ClusterImage fixed = after(UNFIXED, new Command.FixDimension(ONE, 384));
+        ClusterImage fixed = after(WITHOUT_DIMENSION, new Command.FixDimension(ONE, 384));
         assertThat(fixed.collection(DOCS)).extracting(CollectionImage::dimension).isEqualTo(384);
-        ClusterImage longest = after(UNFIXED, new Command.FixDimension(ONE, CollectionSpec.DIMENSION_MAX));
+        ClusterImage longest = after(WITHOUT_DIMENSION, new Command.FixDimension(ONE, CollectionSpec.DIMENSION_MAX));
         assertThat(longest.collection(DOCS)).extracting(CollectionImage::dimension).isEqualTo(16_384);
     }
 
     @Test
     void blocksOfIdsNeverOverlapAndStartWhereAsked() {
-        ClusterImage image = FILLED;
+        ClusterImage image = WITH_COLLECTION;
         var first = allocated(image, 10, 0);
         assertThat(first).isEqualTo(new MetadataRecord.IdsAllocated(ONE, 0, 10));
         image = image.apply(first);
@@ -222,7 +222,7 @@ class DecisionTest {
     }
 
     @Test
-    void anAddressIsTiedToTheNodeFirstSeenThere() {
+    void bindsAddressToFirstNodeSeen() {
         ClusterImage bound = after(EMPTY, new Command.BindNode(SG1, "http://d:1", new NodeId("node-d")));
         assertThat(bound.group(SG1).primary()).isEqualTo(new MemberImage("http://d:1", new NodeId("node-d")));
         assertThat(bound.group(SG1).version()).isEqualTo(2);
@@ -230,7 +230,7 @@ class DecisionTest {
     }
 
     @Test
-    void aRestartedPrimaryIsPromotedAnewAboveAllItHasSeen() {
+    void restartedPrimaryGetsEpochAboveHighestSeen() {
         ShardGroupImage group = after(EMPTY, new Command.Promote(SG0, A, new Epoch(7), new Epoch(9))).group(SG0);
         assertThat(group.epoch()).isEqualTo(new Epoch(10));
         assertThat(group.primary()).isEqualTo(A);
@@ -249,8 +249,8 @@ class DecisionTest {
 
     @Test
     void everyRecordRaisesTheMetaEpochByOne() {
-        assertThat(FILLED.metaEpoch()).isEqualTo(EMPTY.metaEpoch() + 2);
-        assertThat(after(FILLED, new Command.SetIndex(ONE, null, "{}"), new Command.UpdateDescription(ONE, "x"), new Command.CreateDatabase("db")).metaEpoch())
+        assertThat(WITH_COLLECTION.metaEpoch()).isEqualTo(EMPTY.metaEpoch() + 2);
+        assertThat(after(WITH_COLLECTION, new Command.SetIndex(ONE, null, "{}"), new Command.UpdateDescription(ONE, "x"), new Command.CreateDatabase("db")).metaEpoch())
                 .isEqualTo(EMPTY.metaEpoch() + 4);
     }
 
@@ -260,11 +260,11 @@ class DecisionTest {
     }
 
     private static ClusterImage after(ClusterImage image, Command... commands) {
-        ClusterImage now = image;
+        ClusterImage updated = image;
         for (Command command : commands) {
-            var accepted = (Decision.Accepted) Decision.decide(now, command);
-            for (MetadataRecord record : accepted.records()) now = now.apply(record);
+            var accepted = (Decision.Accepted) Decision.decide(updated, command);
+            for (MetadataRecord record : accepted.records()) updated = updated.apply(record);
         }
-        return now;
+        return updated;
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class LeadershipTest {
 
     private static final LeaseImage.Holder C1 = new LeaseImage.Holder("c1", "x");
-    private static final LeaseImage.Holder C1_AGAIN = new LeaseImage.Holder("c1", "y");
+    private static final LeaseImage.Holder C1_RESTARTED = new LeaseImage.Holder("c1", "y");
     private static final LeaseImage.Holder C2 = new LeaseImage.Holder("c2", "z");
     private static final LeaseEpoch FIRST = LeaseEpoch.NONE.next();
     private static final LeaseEpoch SECOND = FIRST.next();
@@ -31,16 +31,16 @@ class LeadershipTest {
     private static final Epoch SEVEN = new Epoch(7);
 
     // sg0, epoch 7, version 3: a is primary, b is active, c is stale, d is unbound. No coordinator has ever held the lease.
-    static final ClusterImage ALONE = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(SG0, A, SEVEN, 3, List.of(
+    static final ClusterImage NO_LEASE = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(SG0, A, SEVEN, 3, List.of(
             new ReplicaImage(B, ReplicaState.ACTIVE), new ReplicaImage(C, ReplicaState.STALE), new ReplicaImage(D, ReplicaState.STALE)))));
     // The same, after c1 took the lease and renewed it once.
-    static final ClusterImage HELD = ALONE.apply(new MetadataRecord.LeaseChanged(new LeaseImage(FIRST, C1, 1)));
+    static final ClusterImage HELD = NO_LEASE.apply(new MetadataRecord.LeaseChanged(new LeaseImage(FIRST, C1, 1)));
     // The same, after c1 released the lease.
-    static final ClusterImage GIVEN_BACK = ALONE.apply(new MetadataRecord.LeaseChanged(new LeaseImage(FIRST, null, 2)));
+    static final ClusterImage RELEASED = NO_LEASE.apply(new MetadataRecord.LeaseChanged(new LeaseImage(FIRST, null, 2)));
 
     static final List<Arguments> TABLE = List.of(
-            arguments("a lease that was never held is acquired", ALONE, new Command.AcquireLease(C1, LeaseEpoch.NONE, 0), lease(FIRST, C1, 0)),
-            arguments("a released lease is acquired", GIVEN_BACK, new Command.AcquireLease(C2, FIRST, 2), lease(SECOND, C2, 0)),
+            arguments("a lease that was never held is acquired", NO_LEASE, new Command.AcquireLease(C1, LeaseEpoch.NONE, 0), lease(FIRST, C1, 0)),
+            arguments("a released lease is acquired", RELEASED, new Command.AcquireLease(C2, FIRST, 2), lease(SECOND, C2, 0)),
             arguments("a takeover with the current epoch and renewal count succeeds", HELD, new Command.AcquireLease(C2, FIRST, 1), lease(SECOND, C2, 0)),
             arguments("the holder can reacquire the lease", HELD, new Command.AcquireLease(C1, FIRST, 1), lease(SECOND, C1, 0)),
             arguments("an unobserved renewal prevents a takeover", HELD, new Command.AcquireLease(C2, FIRST, 0),
@@ -49,46 +49,46 @@ class LeadershipTest {
                     conflict("the lease is at epoch 1 and 1 renewals, not at 0 and 1")),
             arguments("the holder renews", HELD, new Command.RenewLease(C1, FIRST), lease(FIRST, C1, 2)),
             arguments("another coordinator cannot renew", HELD, new Command.RenewLease(C2, FIRST), conflict("the lease is held by c1 (x) in epoch 1")),
-            arguments("another process with the same id cannot renew", HELD, new Command.RenewLease(C1_AGAIN, FIRST), conflict("the lease is held by c1 (x) in epoch 1")),
+            arguments("another process with the same id cannot renew", HELD, new Command.RenewLease(C1_RESTARTED, FIRST), conflict("the lease is held by c1 (x) in epoch 1")),
             arguments("a renewal for an earlier epoch is rejected", HELD, new Command.RenewLease(C1, LeaseEpoch.NONE), conflict("the lease is held by c1 (x) in epoch 1")),
-            arguments("a released lease cannot be renewed", GIVEN_BACK, new Command.RenewLease(C1, FIRST), conflict("the lease is held by null in epoch 1")),
+            arguments("a released lease cannot be renewed", RELEASED, new Command.RenewLease(C1, FIRST), conflict("the lease is held by null in epoch 1")),
             arguments("the holder releases the lease", HELD, new Command.ReleaseLease(C1, FIRST), lease(FIRST, null, 2)),
             arguments("another coordinator cannot release", HELD, new Command.ReleaseLease(C2, FIRST), conflict("the lease is held by c1 (x) in epoch 1")),
 
-            arguments("a command fenced by an old lease is rejected", HELD, new Command.Led(LeaseEpoch.NONE, new Command.CreateDatabase("db")),
+            arguments("a command fenced by an old lease is rejected", HELD, new Command.UnderLease(LeaseEpoch.NONE, new Command.CreateDatabase("db")),
                     conflict("lease 0 was superseded by lease 1: another coordinator is the leader")),
-            arguments("a command fenced by the current lease is accepted", HELD, new Command.Led(FIRST, new Command.CreateDatabase("db")), accepted(new MetadataRecord.DatabaseCreated("db"))),
-            arguments("a command fenced by a lease that never existed is rejected", ALONE, new Command.Led(FIRST, new Command.CreateDatabase("db")),
+            arguments("a command fenced by the current lease is accepted", HELD, new Command.UnderLease(FIRST, new Command.CreateDatabase("db")), accepted(new MetadataRecord.DatabaseCreated("db"))),
+            arguments("a command fenced by a lease that never existed is rejected", NO_LEASE, new Command.UnderLease(FIRST, new Command.CreateDatabase("db")),
                     conflict("lease 1 was superseded by lease 0: another coordinator is the leader")),
             arguments("an unfenced create is rejected while the lease is held", HELD, new Command.CreateDatabase("db"), conflict("only the leading coordinator may do this")),
-            arguments("an unfenced create is rejected after the lease was released", GIVEN_BACK, new Command.CreateDatabase("db"), conflict("only the leading coordinator may do this")),
+            arguments("an unfenced create is rejected after the lease was released", RELEASED, new Command.CreateDatabase("db"), conflict("only the leading coordinator may do this")),
             arguments("an unfenced promotion is rejected", HELD, new Command.Promote(SG0, B, SEVEN, SEVEN), conflict("only the leading coordinator may do this")),
             arguments("an unfenced binding is rejected", HELD, new Command.BindNode(SG0, D.uri(), new NodeId("node-d")), conflict("only the leading coordinator may do this")),
             arguments("a primary changes its in-sync set without a lease", HELD, new Command.MarkStale(SG0, B, SEVEN, 3), marked(B, ReplicaState.STALE)),
 
-            arguments("the primary marks a replica active", ALONE, new Command.MarkActive(SG0, C, SEVEN, 3), marked(C, ReplicaState.ACTIVE)),
-            arguments("MarkActive is rejected with asynchronous replication", ClusterImage.initial("cluster-1", 8, Durability.ASYNC, List.copyOf(ALONE.groups().values())),
+            arguments("the primary marks a replica active", NO_LEASE, new Command.MarkActive(SG0, C, SEVEN, 3), marked(C, ReplicaState.ACTIVE)),
+            arguments("MarkActive is rejected with asynchronous replication", ClusterImage.initial("cluster-1", 8, Durability.ASYNC, List.copyOf(NO_LEASE.groups().values())),
                     new Command.MarkActive(SG0, C, SEVEN, 3), conflict("write_mirror_replicas is false, so no replica of shard group sg0 can be marked active")),
-            arguments("MarkActive from another epoch is rejected", ALONE, new Command.MarkActive(SG0, C, new Epoch(6), 3), refused(new LynseError.StaleEpoch(new Epoch(6), SEVEN))),
-            arguments("MarkActive for another version is rejected", ALONE, new Command.MarkActive(SG0, C, SEVEN, 2), conflict("shard group sg0 is at version 3, not 2")),
-            arguments("MarkActive for a different node at the address is rejected", ALONE, new Command.MarkActive(SG0, new MemberImage(C.uri(), new NodeId("other")), SEVEN, 3),
+            arguments("MarkActive from another epoch is rejected", NO_LEASE, new Command.MarkActive(SG0, C, new Epoch(6), 3), rejected(new LynseError.StaleEpoch(new Epoch(6), SEVEN))),
+            arguments("MarkActive for another version is rejected", NO_LEASE, new Command.MarkActive(SG0, C, SEVEN, 2), conflict("shard group sg0 is at version 3, not 2")),
+            arguments("MarkActive for a different node at the address is rejected", NO_LEASE, new Command.MarkActive(SG0, new MemberImage(C.uri(), new NodeId("other")), SEVEN, 3),
                     conflict("http://c:1 (node other) is not a replica of shard group sg0")),
-            arguments("MarkActive for an unbound member is rejected", ALONE, new Command.MarkActive(SG0, D, SEVEN, 3), conflict("http://d:1 is not a replica of shard group sg0")),
-            arguments("MarkActive for the primary is rejected", ALONE, new Command.MarkActive(SG0, A, SEVEN, 3), conflict("http://a:1 (node node-a) is not a replica of shard group sg0")),
-            arguments("MarkStale for a stale replica only increments the version", ALONE, new Command.MarkStale(SG0, C, SEVEN, 3), marked(C, ReplicaState.STALE)),
-            arguments("MarkStale for an unknown group is rejected", ALONE, new Command.MarkStale(new ShardGroupId("sg9"), C, SEVEN, 3), refused(new LynseError.NotFound("shard group", "sg9"))),
+            arguments("MarkActive for an unbound member is rejected", NO_LEASE, new Command.MarkActive(SG0, D, SEVEN, 3), conflict("http://d:1 is not a replica of shard group sg0")),
+            arguments("MarkActive for the primary is rejected", NO_LEASE, new Command.MarkActive(SG0, A, SEVEN, 3), conflict("http://a:1 (node node-a) is not a replica of shard group sg0")),
+            arguments("MarkStale for a stale replica only increments the version", NO_LEASE, new Command.MarkStale(SG0, C, SEVEN, 3), marked(C, ReplicaState.STALE)),
+            arguments("MarkStale for an unknown group is rejected", NO_LEASE, new Command.MarkStale(new ShardGroupId("sg9"), C, SEVEN, 3), rejected(new LynseError.NotFound("shard group", "sg9"))),
 
-            arguments("a failover makes the old primary stale", ALONE, new Command.Promote(SG0, B, SEVEN, SEVEN),
+            arguments("a failover makes the old primary stale", NO_LEASE, new Command.Promote(SG0, B, SEVEN, SEVEN),
                     promoted(B, 8, stale(C), stale(D), stale(A))),
-            arguments("a switchover keeps the old primary active", ALONE, new Command.SwitchOver(SG0, B, SEVEN, SEVEN),
+            arguments("a switchover keeps the old primary active", NO_LEASE, new Command.SwitchOver(SG0, B, SEVEN, SEVEN),
                     promoted(B, 8, stale(C), stale(D), new ReplicaImage(A, ReplicaState.ACTIVE))),
-            arguments("a switchover to a stale member is rejected", ALONE, new Command.SwitchOver(SG0, C, SEVEN, SEVEN),
+            arguments("a switchover to a stale member is rejected", NO_LEASE, new Command.SwitchOver(SG0, C, SEVEN, SEVEN),
                     conflict("http://c:1 (node node-c) is not an active member of shard group sg0")),
-            arguments("a forced promotion accepts a stale member and makes all others stale", ALONE, new Command.ForcePromote(SG0, C, SEVEN, SEVEN),
+            arguments("a forced promotion accepts a stale member and makes all others stale", NO_LEASE, new Command.ForcePromote(SG0, C, SEVEN, SEVEN),
                     promoted(C, 8, stale(B), stale(D), stale(A))),
-            arguments("a forced promotion of an unbound member is rejected", ALONE, new Command.ForcePromote(SG0, D, SEVEN, SEVEN), conflict("http://d:1 is not a member of shard group sg0")),
-            arguments("a forced promotion based on an old epoch is rejected", ALONE, new Command.ForcePromote(SG0, C, new Epoch(6), SEVEN), refused(new LynseError.StaleEpoch(new Epoch(6), SEVEN))),
-            arguments("the new epoch is above what the candidate has seen", ALONE, new Command.Promote(SG0, B, SEVEN, new Epoch(11)),
+            arguments("a forced promotion of an unbound member is rejected", NO_LEASE, new Command.ForcePromote(SG0, D, SEVEN, SEVEN), conflict("http://d:1 is not a member of shard group sg0")),
+            arguments("a forced promotion based on an old epoch is rejected", NO_LEASE, new Command.ForcePromote(SG0, C, new Epoch(6), SEVEN), rejected(new LynseError.StaleEpoch(new Epoch(6), SEVEN))),
+            arguments("the new epoch is above what the candidate has seen", NO_LEASE, new Command.Promote(SG0, B, SEVEN, new Epoch(11)),
                     promoted(B, 12, stale(C), stale(D), stale(A))));
 
     @ParameterizedTest(name = "{0}")
@@ -117,11 +117,11 @@ class LeadershipTest {
         return new Decision.Accepted(List.of(record));
     }
 
-    private static Decision refused(LynseError error) {
-        return new Decision.Refused(error);
+    private static Decision rejected(LynseError error) {
+        return new Decision.Rejected(error);
     }
 
     private static Decision conflict(String reason) {
-        return refused(new LynseError.Conflict(reason));
+        return rejected(new LynseError.Conflict(reason));
     }
 }

@@ -23,13 +23,13 @@ public final class LynseException extends RuntimeException {
     /**
      * Adapts this failure for a request whose earlier step has already taken effect. An error that implies that nothing was changed becomes OutcomeUnknown.
      *
-     * @param done a description of the completed step, as a sentence without a full stop
+     * @param completedStep a description of the completed step, as a sentence without a full stop
      */
-    public LynseException after(String done) {
+    public LynseException afterCompletedStep(String completedStep) {
         return switch (error) {
             case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.DeadlineExceeded _,
                     LynseError.OutcomeUnknown _ ->
-                new LynseException(new LynseError.OutcomeUnknown(done + ": " + error.message()), this);
+                new LynseException(new LynseError.OutcomeUnknown(completedStep + ": " + error.message()), this);
             default -> this;
         };
     }

@@ -15,8 +15,8 @@ public final class MemoryBudget {
 
     private final String kind;
     private final long bytesMax;
-    private final AtomicLong taken = new AtomicLong();
-    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong usedBytes = new AtomicLong();
+    private final AtomicLong rejections = new AtomicLong();
 
     /**
      * Creates a budget.
@@ -44,20 +44,20 @@ public final class MemoryBudget {
     }
 
     /** Returns the bytes that are currently in use. */
-    public long taken() {
-        return taken.get();
+    public long usedBytes() {
+        return usedBytes.get();
     }
 
     /** Returns the number of requests that were rejected because this budget was exhausted or too small. */
-    public long refused() {
-        return refused.get();
+    public long rejections() {
+        return rejections.get();
     }
 
-    private boolean take(long bytes) {
+    private boolean tryReserve(long bytes) {
         while (true) {
-            long now = taken.get();
-            if (bytes > bytesMax - now) return false;
-            if (taken.compareAndSet(now, now + bytes)) return true;
+            long used = usedBytes.get();
+            if (bytes > bytesMax - used) return false;
+            if (usedBytes.compareAndSet(used, used + bytes)) return true;
         }
     }
 
@@ -74,13 +74,13 @@ public final class MemoryBudget {
          * @throws LynseException PayloadTooLarge if the share would exceed the whole budget; Overloaded if the bytes are not available now
          */
         public void grow(long more) {
-            long whole = held.get() + more;
-            if (whole < 0 || whole > bytesMax) {
-                refused.incrementAndGet();
-                throw new LynseException(new LynseError.PayloadTooLarge(whole < 0 ? Long.MAX_VALUE : whole, bytesMax));
+            long total = held.get() + more;
+            if (total < 0 || total > bytesMax) {
+                rejections.incrementAndGet();
+                throw new LynseException(new LynseError.PayloadTooLarge(total < 0 ? Long.MAX_VALUE : total, bytesMax));
             }
-            if (!take(more)) {
-                refused.incrementAndGet();
+            if (!tryReserve(more)) {
+                rejections.incrementAndGet();
                 throw new LynseException(new LynseError.Overloaded(
                         "the memory budget for requests " + kind + " is exhausted (" + bytesMax + " bytes); retry later", RETRY_AFTER));
             }
@@ -91,7 +91,7 @@ public final class MemoryBudget {
         public void shrink(long less) {
             if (less > held.get()) throw new IllegalStateException("Cannot release more bytes than were reserved");
             held.addAndGet(-less);
-            taken.addAndGet(-less);
+            usedBytes.addAndGet(-less);
         }
 
         public long bytes() {
@@ -101,7 +101,7 @@ public final class MemoryBudget {
         /** Releases all reserved bytes. Further calls have no effect. */
         @Override
         public void close() {
-            taken.addAndGet(-held.getAndSet(0));
+            usedBytes.addAndGet(-held.getAndSet(0));
         }
     }
 }

@@ -27,7 +27,7 @@ public final class RequestMemory implements AutoCloseable {
     private final MemoryBudget.@Nullable Share heap;
     private final MemoryBudget.@Nullable Share offHeap;
     private final List<Block> blocks = new ArrayList<>(0);
-    private int holders = 1;
+    private int references = 1;
 
     private record Block(ByteBuffer bytes, Arena arena) {}
 
@@ -59,10 +59,10 @@ public final class RequestMemory implements AutoCloseable {
             countHeap(bytes);
             return ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
         }
-        return held(() -> outside(bytes, share));
+        return whileRetained(() -> allocateOffHeap(bytes, share));
     }
 
-    private ByteBuffer outside(long bytes, MemoryBudget.Share share) {
+    private ByteBuffer allocateOffHeap(long bytes, MemoryBudget.Share share) {
         share.grow(bytes);
         // The arena is shared because log and engine threads read the block. It is closed explicitly, because off-heap memory does not trigger garbage collection.
         Arena arena = Arena.ofShared();
@@ -72,15 +72,15 @@ public final class RequestMemory implements AutoCloseable {
                 blocks.add(new Block(block, arena));
             }
             return block;
-        } catch (OutOfMemoryError refused) { // the system has less memory than the budget allows
+        } catch (OutOfMemoryError outOfMemory) { // the system has less memory than the budget allows
             arena.close();
             share.shrink(bytes);
-            throw new LynseException(new LynseError.Overloaded("cannot allocate " + bytes + " bytes: the system is out of memory", Duration.ofSeconds(1)), refused);
+            throw new LynseException(new LynseError.Overloaded("cannot allocate " + bytes + " bytes: the system is out of memory", Duration.ofSeconds(1)), outOfMemory);
         }
     }
 
     /** Allocates a larger block, copies the bytes before the old block's position, and frees the old block. The new block's position is after the copied bytes. */
-    public ByteBuffer grown(ByteBuffer old, long bytes) {
+    public ByteBuffer grow(ByteBuffer old, long bytes) {
         ByteBuffer larger = allocate(bytes).put(old.flip());
         free(old);
         return larger;
@@ -95,7 +95,7 @@ public final class RequestMemory implements AutoCloseable {
     public void countHeap(long bytes) {
         if (heap == null || bytes <= 0) return;
         synchronized (this) {
-            refuseFreed();
+            requireNotFreed();
             heap.grow(bytes);
         }
     }
@@ -107,16 +107,16 @@ public final class RequestMemory implements AutoCloseable {
 
     /** Adds a reference. The caller must {@link #release} it later. */
     public synchronized void retain() {
-        refuseFreed();
-        holders++;
+        requireNotFreed();
+        references++;
     }
 
-    private void refuseFreed() {
-        if (holders == 0) throw new IllegalStateException("The request's memory has already been freed");
+    private void requireNotFreed() {
+        if (references == 0) throw new IllegalStateException("The request's memory has already been freed");
     }
 
     /** Runs a task and keeps the blocks alive until it returns, even if the request ends in the meantime. */
-    public <T> T held(Supplier<T> work) {
+    public <T> T whileRetained(Supplier<T> work) {
         retain();
         try {
             return work.get();
@@ -128,8 +128,8 @@ public final class RequestMemory implements AutoCloseable {
     public void release() {
         List<Block> free;
         synchronized (this) {
-            if (holders == 0) throw new IllegalStateException("The request's memory was released more often than it was retained");
-            if (--holders > 0) return;
+            if (references == 0) throw new IllegalStateException("The request's memory was released more often than it was retained");
+            if (--references > 0) return;
             free = List.copyOf(blocks);
             blocks.clear();
         }

@@ -9,7 +9,7 @@ import java.util.HashSet;
 public final class BatchRules {
 
     /** Values of this magnitude or more round to infinity in float16. */
-    private static final float HALF_OVERFLOW = 65_520f;
+    private static final float FLOAT16_OVERFLOW = 65_520f;
 
     private BatchRules() {}
 
@@ -22,20 +22,20 @@ public final class BatchRules {
     public static void check(RowBatch batch, ElementType stored) {
         int dimension = batch.vectors().dimension();
         if (dimension < 1 || dimension > CollectionSpec.DIMENSION_MAX) {
-            throw refused("vectors", "vector dimension must be between 1 and " + CollectionSpec.DIMENSION_MAX + ", got " + dimension);
+            throw invalid("vectors", "vector dimension must be between 1 and " + CollectionSpec.DIMENSION_MAX + ", got " + dimension);
         }
         Ids ids = batch.ids();
         if (ids != null) {
             checkLength(ids);
             checkDistinct(ids);
         }
-        if (stored == ElementType.FLOAT16 && batch.vectors().encoding() == ElementType.FLOAT32) checkHalves(batch.vectors());
+        if (stored == ElementType.FLOAT16 && batch.vectors().encoding() == ElementType.FLOAT32) checkFloat16Range(batch.vectors());
     }
 
     private static void checkLength(Ids ids) {
         if (!(ids instanceof Ids.Mixed)) return;
         for (int row = 0; row < ids.size(); row++) {
-            if (!ids.get(row).fitsRow()) throw refused("ids", "string IDs cannot exceed " + RowId.TEXT_BYTES_MAX + " bytes");
+            if (!ids.get(row).isStorable()) throw invalid("ids", "string IDs cannot exceed " + RowId.TEXT_BYTES_MAX + " bytes");
         }
     }
 
@@ -45,7 +45,7 @@ public final class BatchRules {
         var seen = new HashSet<RowId>(2 * ids.size());
         for (int row = 0; row < ids.size(); row++) {
             if (!seen.add(ids.get(row))) {
-                throw refused("ids", "duplicate external id " + ids.get(row) + " within the same insert batch");
+                throw invalid("ids", "duplicate external id " + ids.get(row) + " within the same insert batch");
             }
         }
     }
@@ -62,17 +62,17 @@ public final class BatchRules {
         return true;
     }
 
-    private static void checkHalves(Vectors vectors) {
+    private static void checkFloat16Range(Vectors vectors) {
         int elements = vectors.count() * vectors.dimension();
         for (int i = 0; i < elements; i++) {
             float value = vectors.data().getFloat(i * Float.BYTES);
-            if (Math.abs(value) >= HALF_OVERFLOW) {
-                throw refused("vectors", "the value " + value + " of row " + i / vectors.dimension() + " is out of range for float16");
+            if (Math.abs(value) >= FLOAT16_OVERFLOW) {
+                throw invalid("vectors", "the value " + value + " of row " + i / vectors.dimension() + " is out of range for float16");
             }
         }
     }
 
-    private static LynseException refused(String field, String reason) {
+    private static LynseException invalid(String field, String reason) {
         return new LynseException(new LynseError.InvalidArgument(field, reason));
     }
 }

@@ -21,8 +21,8 @@ public final class ByteRuns {
     }
 
     /** Returns a single run from the buffer's position to its limit. */
-    public static ByteRuns of(ByteBuffer whole) {
-        return new ByteRuns(whole, new int[] {whole.position(), whole.limit()}, whole.remaining());
+    public static ByteRuns of(ByteBuffer buffer) {
+        return new ByteRuns(buffer, new int[] {buffer.position(), buffer.limit()}, buffer.remaining());
     }
 
     /** Collects runs and merges adjacent ones. */

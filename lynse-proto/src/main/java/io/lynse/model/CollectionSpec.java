@@ -20,7 +20,7 @@ public record CollectionSpec(int dimension, ElementType elementType, @Nullable S
     }
 
     /** Returns why this definition is invalid, or empty if it is valid. */
-    public Optional<LynseError> refusal() {
+    public Optional<LynseError> validationError() {
         if (dimension <= DIMENSION_MAX) return Optional.empty();
         return Optional.of(LynseError.invalid("dim", "dim must be at most " + DIMENSION_MAX + ", got " + dimension));
     }
@@ -30,8 +30,8 @@ public record CollectionSpec(int dimension, ElementType elementType, @Nullable S
      *
      * @throws LynseException InvalidArgument if it is invalid
      */
-    public void requirePossible() {
-        refusal().ifPresent(error -> {
+    public void requireValid() {
+        validationError().ifPresent(error -> {
             throw new LynseException(error);
         });
     }

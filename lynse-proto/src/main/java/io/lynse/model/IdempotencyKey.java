@@ -24,9 +24,9 @@ public record IdempotencyKey(String text) {
      */
     public IdempotencyKey {
         if (text.isEmpty() || text.length() > LENGTH_MAX) {
-            throw refused("the key must have 1 to " + LENGTH_MAX + " characters, got " + text.length());
+            throw invalid("the key must have 1 to " + LENGTH_MAX + " characters, got " + text.length());
         }
-        if (!text.chars().allMatch(c -> c >= ' ' && c <= '~')) throw refused("the key must contain only printable ASCII characters");
+        if (!text.chars().allMatch(c -> c >= ' ' && c <= '~')) throw invalid("the key must contain only printable ASCII characters");
     }
 
     /**
@@ -43,7 +43,7 @@ public record IdempotencyKey(String text) {
         return Arrays.copyOf(hash.digest(), RequestId.WRITE_ID_BYTES);
     }
 
-    private static LynseException refused(String reason) {
+    private static LynseException invalid(String reason) {
         return new LynseException(LynseError.invalid(HEADER, HEADER + ": " + reason));
     }
 }

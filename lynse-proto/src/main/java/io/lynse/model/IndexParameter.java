@@ -26,23 +26,23 @@ public enum IndexParameter {
 
     private static final double REAL_MIN = 1;
 
-    private final boolean whole;
-    private final int least;
-    private final int largest;
+    private final boolean integer;
+    private final int min;
+    private final int max;
     private final Set<Family> families;
 
-    IndexParameter(int least, int largest, Family... families) {
-        whole = true;
-        this.least = least;
-        this.largest = largest;
+    IndexParameter(int min, int max, Family... families) {
+        integer = true;
+        this.min = min;
+        this.max = max;
         this.families = Set.of(families);
     }
 
     /** Declares a real-valued parameter. */
     IndexParameter(Family family) {
-        whole = false;
-        least = 0;
-        largest = 0;
+        integer = false;
+        min = 0;
+        max = 0;
         families = Set.of(family);
     }
 
@@ -55,22 +55,22 @@ public enum IndexParameter {
         return Arrays.stream(values()).filter(each -> each.text().equals(text)).findFirst();
     }
 
-    public boolean isFor(Family family) {
+    public boolean appliesTo(Family family) {
         return families.contains(family);
     }
 
-    boolean isWhole() {
-        return whole;
+    boolean isInteger() {
+        return integer;
     }
 
     /** Returns whether the value is valid: an integer within the bounds or, for a real-valued parameter, a finite number of at least the minimum. */
     boolean allows(Object value) {
-        if (!whole) return value instanceof Number number && number.doubleValue() >= REAL_MIN && Double.isFinite(number.doubleValue());
-        return (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() >= least && ((Number) value).longValue() <= largest;
+        if (!integer) return value instanceof Number number && number.doubleValue() >= REAL_MIN && Double.isFinite(number.doubleValue());
+        return (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() >= min && ((Number) value).longValue() <= max;
     }
 
     /** Describes the valid values, for error messages. */
-    String demand() {
-        return whole ? text() + " must be an integer between " + least + " and " + largest : text() + " must be a finite value >= " + REAL_MIN;
+    String requirement() {
+        return integer ? text() + " must be an integer between " + min + " and " + max : text() + " must be a finite value >= " + REAL_MIN;
     }
 }

@@ -20,8 +20,8 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     public IndexParameters {
         var checked = new EnumMap<IndexParameter, Number>(IndexParameter.class);
         values.forEach((parameter, value) -> {
-            if (!parameter.allows(value)) throw new IllegalArgumentException(parameter.demand() + ": " + value);
-            checked.put(parameter, parameter.isWhole() ? (Number) value.intValue() : (Number) value.doubleValue());
+            if (!parameter.allows(value)) throw new IllegalArgumentException(parameter.requirement() + ": " + value);
+            checked.put(parameter, parameter.isInteger() ? (Number) value.intValue() : (Number) value.doubleValue());
         });
         values = Collections.unmodifiableMap(checked);
     }
@@ -35,18 +35,18 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     public static IndexParameters of(IndexMode mode, Map<String, ? extends @Nullable Object> given) {
         var values = new EnumMap<IndexParameter, Number>(IndexParameter.class);
         given.forEach((name, value) -> {
-            IndexParameter parameter = IndexParameter.named(name).orElseThrow(() -> refused(name, "unknown index parameter '" + name + "'"));
-            if (value == null || !parameter.isFor(mode.family())) return;
-            if (!parameter.allows(value)) throw refused(name, parameter.demand() + ": " + value);
+            IndexParameter parameter = IndexParameter.named(name).orElseThrow(() -> invalid(name, "unknown index parameter '" + name + "'"));
+            if (value == null || !parameter.appliesTo(mode.family())) return;
+            if (!parameter.allows(value)) throw invalid(name, parameter.requirement() + ": " + value);
             values.put(parameter, (Number) value);
         });
         return new IndexParameters(values);
     }
 
     /** Returns the value of an integer parameter, or the default if it is missing. */
-    public int whole(IndexParameter parameter, int otherwise) {
+    public int intValue(IndexParameter parameter, int defaultValue) {
         Number value = values.get(parameter);
-        return value == null ? otherwise : value.intValue();
+        return value == null ? defaultValue : value.intValue();
     }
 
     /** Returns the values by name, in the order of {@link IndexParameter}. */
@@ -56,7 +56,7 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
         return out;
     }
 
-    private static LynseException refused(String name, String reason) {
+    private static LynseException invalid(String name, String reason) {
         return new LynseException(LynseError.invalid("params." + name, "Invalid argument: " + reason));
     }
 }

@@ -46,8 +46,8 @@ public enum Metric {
      * @return a negative number if {@code a} is better, a positive number if {@code b} is better, and 0 for a tie
      */
     public int compareScores(float a, float b) {
-        boolean aIsNone = Float.isNaN(a);
-        if (aIsNone || Float.isNaN(b)) return Boolean.compare(aIsNone, Float.isNaN(b));
+        boolean aIsNan = Float.isNaN(a);
+        if (aIsNan || Float.isNaN(b)) return Boolean.compare(aIsNan, Float.isNaN(b));
         if (a == b) return 0; // -0.0 and 0.0 are equal scores
         return (a > b) == higherIsBetter() ? -1 : 1;
     }

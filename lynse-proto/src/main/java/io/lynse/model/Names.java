@@ -30,18 +30,18 @@ public final class Names {
         return checked("collection_name", "collection name", name);
     }
 
-    private static String checked(String field, String what, String name) {
+    private static String checked(String field, String label, String name) {
         String trimmed = name.strip();
-        if (trimmed.isEmpty()) throw refused(field, what + " cannot be empty");
-        if (trimmed.length() > LENGTH_MAX) throw refused(field, what + " cannot exceed 128 characters");
-        if (trimmed.contains("..") || trimmed.equals(".")) throw refused(field, what + " cannot contain relative path components");
+        if (trimmed.isEmpty()) throw invalid(field, label + " cannot be empty");
+        if (trimmed.length() > LENGTH_MAX) throw invalid(field, label + " cannot exceed 128 characters");
+        if (trimmed.contains("..") || trimmed.equals(".")) throw invalid(field, label + " cannot contain relative path components");
         if (!ALLOWED.matcher(trimmed).matches()) {
-            throw refused(field, what + " may only contain ASCII letters, digits, '.', '_' and '-'");
+            throw invalid(field, label + " may only contain ASCII letters, digits, '.', '_' and '-'");
         }
         return trimmed;
     }
 
-    private static LynseException refused(String field, String reason) {
+    private static LynseException invalid(String field, String reason) {
         return new LynseException(new LynseError.InvalidArgument(field, "Invalid argument: " + reason));
     }
 }

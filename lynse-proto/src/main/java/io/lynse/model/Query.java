@@ -39,7 +39,7 @@ public record Query(float[] vector, Options options) {
             return new Options(k, false, beam, threshold, metric, where);
         }
 
-        public Options by(Metric other) {
+        public Options withMetric(Metric other) {
             return new Options(k, withFields, beam, threshold, other, where);
         }
 

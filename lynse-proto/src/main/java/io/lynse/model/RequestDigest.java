@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestDigest {
 
     private final MessageDigest hash = sha256();
-    private final byte[] eight = new byte[Long.BYTES];
+    private final byte[] scratch = new byte[Long.BYTES];
 
     private RequestDigest() {}
 
@@ -45,8 +45,8 @@ public final class RequestDigest {
     static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 
@@ -81,8 +81,8 @@ public final class RequestDigest {
     }
 
     private RequestDigest number(long number) {
-        ByteBuffer.wrap(eight).putLong(number);
-        hash.update(eight);
+        ByteBuffer.wrap(scratch).putLong(number);
+        hash.update(scratch);
         return this;
     }
 

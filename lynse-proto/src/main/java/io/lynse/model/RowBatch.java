@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * The rows of one write request, or the part of them that belongs to one shard group.
  *
  * @param ids one id per row, or null if the ids are generated
- * @param places the position of each row in the client's request, or null for 0, 1, 2, ...
+ * @param positions the position of each row in the client's request, or null for 0, 1, 2, ...
  */
-public record RowBatch(WriteKind kind, Vectors vectors, @Nullable Ids ids, FieldBlock fields, int @Nullable [] places) {
+public record RowBatch(WriteKind kind, Vectors vectors, @Nullable Ids ids, FieldBlock fields, int @Nullable [] positions) {
 
     public RowBatch {
         if (ids != null && ids.size() != vectors.count()) throw new IllegalArgumentException("ids length must match vectors length");
-        if (places != null && places.length != vectors.count()) throw new IllegalArgumentException("positions length must match vectors length");
+        if (positions != null && positions.length != vectors.count()) throw new IllegalArgumentException("positions length must match vectors length");
     }
 
     /** Creates the batch of a complete request. */
@@ -22,8 +22,8 @@ public record RowBatch(WriteKind kind, Vectors vectors, @Nullable Ids ids, Field
     }
 
     /** Returns the same rows with the given ids. */
-    public RowBatch withIds(Ids given) {
-        return new RowBatch(kind, vectors, given, fields, places);
+    public RowBatch withIds(Ids newIds) {
+        return new RowBatch(kind, vectors, newIds, fields, positions);
     }
 
     public int count() {
@@ -31,7 +31,7 @@ public record RowBatch(WriteKind kind, Vectors vectors, @Nullable Ids ids, Field
     }
 
     /** Returns the position of a row in the client's request. */
-    public int place(int row) {
-        return places == null ? row : places[row];
+    public int position(int row) {
+        return positions == null ? row : positions[row];
     }
 }

@@ -45,7 +45,7 @@ public sealed interface RowId {
     }
 
     /** Returns whether this id is short enough to be stored. Integer ids always are. */
-    default boolean fitsRow() {
+    default boolean isStorable() {
         // A char takes at most three bytes, so most strings need not be encoded for this check.
         return !(this instanceof TextId(String value))
                 || value.length() * 3L <= TEXT_BYTES_MAX

@@ -41,8 +41,8 @@ public final class BulkMessage {
         this.parts = List.copyOf(parts);
     }
 
-    public BulkMessage(MessageLite whole) {
-        this(whole, List.of());
+    public BulkMessage(MessageLite message) {
+        this(message, List.of());
     }
 
     /** Returns the serialized size in bytes. */
@@ -63,7 +63,7 @@ public final class BulkMessage {
             write(out, head::writeTo);
             for (Part part : parts) {
                 if (part.bytes.size() == 0) continue;
-                write(out, coded -> begin(part, coded));
+                write(out, coded -> writeFieldHeader(part, coded));
                 part.bytes.writeTo(out);
             }
         } catch (IOException impossible) {
@@ -77,25 +77,25 @@ public final class BulkMessage {
         for (Part part : parts) {
             if (part.bytes.size() == 0) continue;
             CodedOutputStream coded = CodedOutputStream.newInstance(out);
-            begin(part, coded);
+            writeFieldHeader(part, coded);
             coded.flush();
             part.bytes.writeTo(out);
         }
     }
 
-    private interface Coding {
+    private interface Encoder {
         void write(CodedOutputStream out) throws IOException;
     }
 
-    private static void write(ByteBuffer out, Coding coding) throws IOException {
+    private static void write(ByteBuffer out, Encoder encoder) throws IOException {
         ByteBuffer rest = out.slice();
         CodedOutputStream coded = CodedOutputStream.newInstance(rest);
-        coding.write(coded);
+        encoder.write(coded);
         coded.flush();
         out.position(out.position() + rest.position());
     }
 
-    private static void begin(Part part, CodedOutputStream out) throws IOException {
+    private static void writeFieldHeader(Part part, CodedOutputStream out) throws IOException {
         out.writeTag(part.number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
         out.writeUInt32NoTag(part.bytes.size());
     }
@@ -117,7 +117,7 @@ public final class BulkMessage {
             int start = in.position();
             long tag = varint(in);
             int part = tag >>> 32 == 0 && WireFormat.getTagWireType((int) tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
-                    ? place((int) tag, numbers)
+                    ? indexOfField((int) tag, numbers)
                     : -1;
             int length = length(tag, in);
             if (part >= 0) {
@@ -138,7 +138,7 @@ public final class BulkMessage {
         return new Split(head, parts);
     }
 
-    private static int place(int tag, int[] numbers) {
+    private static int indexOfField(int tag, int[] numbers) {
         for (int i = 0; i < numbers.length; i++) {
             if (WireFormat.getTagFieldNumber(tag) == numbers[i]) return i;
         }

@@ -13,12 +13,12 @@ public final class ChunkStream extends OutputStream {
 
     /** Receives the chunks. An exception from the sink propagates to the write that filled the chunk. */
     public interface Sink {
-        void take(ByteString chunk) throws IOException;
+        void accept(ByteString chunk) throws IOException;
     }
 
     private final int chunkBytesMax;
     private final Sink sink;
-    private long left; // bytes for which no chunk has been allocated yet
+    private long unallocated; // bytes for which no chunk has been allocated yet
     private byte[] chunk = new byte[0];
     private int used;
 
@@ -28,7 +28,7 @@ public final class ChunkStream extends OutputStream {
      * @param bytes the total number of bytes that will be written, which determines the size of the last chunk
      */
     public ChunkStream(long bytes, int chunkBytesMax, Sink sink) {
-        this.left = bytes;
+        this.unallocated = bytes;
         this.chunkBytesMax = chunkBytesMax;
         this.sink = sink;
     }
@@ -42,19 +42,19 @@ public final class ChunkStream extends OutputStream {
     public void write(byte[] bytes, int from, int count) throws IOException {
         int end = from + count;
         for (int at = from; at < end; ) {
-            if (used == chunk.length) begin();
+            if (used == chunk.length) startChunk();
             int part = Math.min(end - at, chunk.length - used);
             System.arraycopy(bytes, at, chunk, used, part);
             used += part;
             at += part;
-            if (used == chunk.length) sink.take(UnsafeByteOperations.unsafeWrap(chunk));
+            if (used == chunk.length) sink.accept(UnsafeByteOperations.unsafeWrap(chunk));
         }
     }
 
-    private void begin() {
-        if (left == 0) throw new IllegalStateException("More bytes were written than declared");
-        chunk = new byte[(int) Math.min(left, chunkBytesMax)];
-        left -= chunk.length;
+    private void startChunk() {
+        if (unallocated == 0) throw new IllegalStateException("More bytes were written than declared");
+        chunk = new byte[(int) Math.min(unallocated, chunkBytesMax)];
+        unallocated -= chunk.length;
         used = 0;
     }
 }

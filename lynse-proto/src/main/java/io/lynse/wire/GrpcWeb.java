@@ -95,10 +95,10 @@ public final class GrpcWeb {
          *
          * @throws IOException if the trailers are malformed
          */
-        public StatusException ended() throws IOException {
+        public StatusException parseStatus() throws IOException {
             Status status = null;
             String message = null;
-            var more = new Metadata();
+            var binaryTrailers = new Metadata();
             try {
                 for (String line : new String(bytes, StandardCharsets.US_ASCII).split("\r\n")) {
                     int colon = line.indexOf(':');
@@ -107,19 +107,19 @@ public final class GrpcWeb {
                     String value = line.substring(colon + 1).strip();
                     if (name.equals("grpc-status")) status = Status.fromCodeValue(Integer.parseInt(value));
                     else if (name.equals("grpc-message")) message = URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
-                    else if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) more.put(binary(name), Base64.getDecoder().decode(value));
+                    else if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) binaryTrailers.put(binary(name), Base64.getDecoder().decode(value));
                 }
-            } catch (IllegalArgumentException garbled) {
-                throw new IOException("malformed gRPC-Web trailers", garbled);
+            } catch (IllegalArgumentException malformed) {
+                throw new IOException("malformed gRPC-Web trailers", malformed);
             }
             if (status == null) throw new IOException("the trailers have no grpc-status");
-            return status.withDescription(message).asException(more);
+            return status.withDescription(message).asException(binaryTrailers);
         }
     }
 
     /** Formats a {@link #TIMEOUT} value. It is rounded up, because a call with a zero timeout would be rejected immediately. */
-    public static String timeout(Duration left) {
-        return Math.min(MILLIS_MAX, left.plusNanos(999_999).toMillis()) + "m";
+    public static String timeout(Duration remaining) {
+        return Math.min(MILLIS_MAX, remaining.plusNanos(999_999).toMillis()) + "m";
     }
 
     /**

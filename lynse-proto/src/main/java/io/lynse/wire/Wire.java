@@ -126,7 +126,7 @@ public final class Wire {
         if (rows.length == batch.count()) return rowsEntry(collection, batch, stampClock, request);
         Ids ids = batch.ids();
         var stamps = OrderStamps.newBuilder().setClock(stampClock);
-        for (int row : rows) stamps.addPlaces(batch.place(row));
+        for (int row : rows) stamps.addPlaces(batch.position(row));
         var head = rowsHead(collection, batch, ids == null ? null : ids.pick(rows), request).setCount(rows.length).setStamps(stamps);
         return new BulkMessage(head.build(), List.of(
                 new BulkMessage.Part(WriteRows.VECTORS_FIELD_NUMBER, batch.vectors().bytes(rows)),
@@ -135,9 +135,9 @@ public final class Wire {
 
     private static WriteRows.Builder rowsHead(CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
         var stamps = OrderStamps.newBuilder().setClock(stampClock);
-        int[] places = batch.places();
-        if (places != null) {
-            for (int place : places) stamps.addPlaces(place);
+        int[] positions = batch.positions();
+        if (positions != null) {
+            for (int position : positions) stamps.addPlaces(position);
         }
         return rowsHead(collection, batch, batch.ids(), request).setCount(batch.count()).setStamps(stamps);
     }
@@ -219,7 +219,7 @@ public final class Wire {
         };
         if (rows.getCount() > 0 && rows.getDimension() < 1) throw new IllegalArgumentException("rows without a dimension");
         var vectors = new Vectors(rows.getCount(), rows.getDimension(), elementType(rows.getEncoding()), entry.vectors());
-        int @Nullable [] places = rows.getStamps().getPlacesCount() == 0
+        int @Nullable [] positions = rows.getStamps().getPlacesCount() == 0
                 ? null
                 : rows.getStamps().getPlacesList().stream().mapToInt(Integer::intValue).toArray();
         return new RowBatch(
@@ -227,7 +227,7 @@ public final class Wire {
                 vectors,
                 rows.hasIds() ? ids(rows.getIds()) : null,
                 FieldBlock.checked(entry.fields(), rows.getCount()),
-                places);
+                positions);
     }
 
     public static SearchOptions options(CollectionId collection, Query.Options options) {
@@ -316,7 +316,7 @@ public final class Wire {
 
     private static RowsReply.Builder rowsHead(Rows rows) {
         var out = RowsReply.newBuilder().setDimension(rows.vectors().dimension()).setIds(ids(rows.ids()));
-        for (OrderStamp stamp : rows.stamps()) out.addStampClocks(stamp.clock()).addStampPlaces(stamp.place());
+        for (OrderStamp stamp : rows.stamps()) out.addStampClocks(stamp.clock()).addStampPlaces(stamp.position());
         return out;
     }
 
@@ -325,28 +325,28 @@ public final class Wire {
      *
      * @param head the reply without its vectors and fields
      */
-    public record RowsAnswer(RowsReply head, ByteBuffer vectors, ByteBuffer fields) {}
+    public record ParsedRowsReply(RowsReply head, ByteBuffer vectors, ByteBuffer fields) {}
 
     /** Parses a reply without copying its vectors and fields. */
-    public static RowsAnswer rowsAnswer(ByteBuffer reply) throws InvalidProtocolBufferException {
+    public static ParsedRowsReply parseRowsReply(ByteBuffer reply) throws InvalidProtocolBufferException {
         BulkMessage.Split split = BulkMessage.split(reply, RowsReply.VECTORS_FIELD_NUMBER, RowsReply.FIELDS_FIELD_NUMBER);
-        return new RowsAnswer(RowsReply.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
+        return new ParsedRowsReply(RowsReply.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
     }
 
     public static Rows rows(RowsReply rows) {
-        return rows(new RowsAnswer(rows, rows.getVectors().asReadOnlyByteBuffer(), rows.getFields().asReadOnlyByteBuffer()));
+        return rows(new ParsedRowsReply(rows, rows.getVectors().asReadOnlyByteBuffer(), rows.getFields().asReadOnlyByteBuffer()));
     }
 
-    public static Rows rows(RowsAnswer answer) {
-        RowsReply rows = answer.head();
+    public static Rows rows(ParsedRowsReply parsed) {
+        RowsReply rows = parsed.head();
         Ids ids = ids(rows.getIds());
-        boolean withVectors = answer.vectors().hasRemaining();
+        boolean withVectors = parsed.vectors().hasRemaining();
         var stamps = new OrderStamp[rows.getStampClocksCount()];
         for (int i = 0; i < stamps.length; i++) stamps[i] = new OrderStamp(rows.getStampClocks(i), rows.getStampPlaces(i));
         return new Rows(
                 ids,
-                new Vectors(withVectors ? ids.size() : 0, rows.getDimension(), ElementType.FLOAT32, answer.vectors()),
-                FieldBlock.checked(answer.fields(), ids.size()),
+                new Vectors(withVectors ? ids.size() : 0, rows.getDimension(), ElementType.FLOAT32, parsed.vectors()),
+                FieldBlock.checked(parsed.fields(), ids.size()),
                 stamps);
     }
 

@@ -48,12 +48,12 @@ class GrpcErrorsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void theWholeErrorTravels(Case given) {
-        StatusRuntimeException sent = GrpcErrors.toGrpc(given.error());
-        assertThat(sent.getStatus().getCode()).isEqualTo(given.code());
-        assertThat(sent.getStatus().getDescription()).isEqualTo(given.error().message());
-        assertThat(GrpcErrors.fromGrpc(sent)).contains(given.error());
-        assertThat(GrpcErrors.fromGrpc(new IllegalStateException("wrapped", sent))).contains(given.error());
+    void roundTripsCompleteError(Case testCase) {
+        StatusRuntimeException sent = GrpcErrors.toGrpc(testCase.error());
+        assertThat(sent.getStatus().getCode()).isEqualTo(testCase.code());
+        assertThat(sent.getStatus().getDescription()).isEqualTo(testCase.error().message());
+        assertThat(GrpcErrors.fromGrpc(sent)).contains(testCase.error());
+        assertThat(GrpcErrors.fromGrpc(new IllegalStateException("wrapped", sent))).contains(testCase.error());
     }
 
     @Test
@@ -63,14 +63,14 @@ class GrpcErrorsTest {
     }
 
     @Test
-    void aFailureOfTheTransportIsNoAnswer() {
+    void transportFailureCarriesNoError() {
         assertThat(GrpcErrors.fromGrpc(Status.UNAVAILABLE.asRuntimeException())).isEmpty();
         assertThat(GrpcErrors.fromGrpc(new IllegalStateException())).isEmpty();
         assertThat(ErrorWire.error(ErrorDetail.getDefaultInstance())).isInstanceOf(LynseError.Internal.class);
     }
 
     @Test
-    void messagesAreThoseThatClientsLookAt() {
+    void keepsMessagesThatClientsMatchOn() {
         assertThat(new LynseError.NotFound("collection", "c").message()).isEqualTo("Collection not found: c");
         assertThat(new LynseError.Unsupported("where filters").message()).isEqualTo("not supported yet: where filters");
         assertThat(new LynseException(new LynseError.Conflict("x"))).hasMessage("x").hasNoCause();

@@ -17,13 +17,13 @@ class RequestMemoryTest {
     private final RequestMemory memory = new RequestMemory(heap, offHeap);
 
     @Test
-    void smallBlocksLieOnTheHeapAndLargeOnesOutside() {
+    void allocatesSmallBlocksOnHeapAndLargeBlocksOffHeap() {
         assertThat(memory.allocate(LARGE - 1).hasArray()).isTrue();
         assertThat(memory.allocate(LARGE).isDirect()).isTrue();
-        assertThat(heap.taken()).isEqualTo(LARGE - 1);
-        assertThat(offHeap.taken()).isEqualTo(LARGE);
+        assertThat(heap.usedBytes()).isEqualTo(LARGE - 1);
+        assertThat(offHeap.usedBytes()).isEqualTo(LARGE);
         memory.close();
-        assertThat(heap.taken() + offHeap.taken()).isZero();
+        assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero();
     }
 
     @Test
@@ -31,55 +31,55 @@ class RequestMemoryTest {
         ByteBuffer block = memory.allocate(8).putLong(0x0102030405060708L);
         for (int size : new int[] {LARGE - 1, LARGE, 3 * LARGE}) {
             ByteBuffer old = block;
-            block = memory.grown(block, size);
+            block = memory.grow(block, size);
             assertThat(block.order()).isEqualTo(ByteOrder.LITTLE_ENDIAN);
             assertThat(block.position()).isEqualTo(8);
             assertThat(block.capacity()).isEqualTo(size);
             assertThat(block.getLong(0)).isEqualTo(0x0102030405060708L);
             if (old.isDirect()) assertThatThrownBy(() -> old.get(0)).isInstanceOf(IllegalStateException.class);
         }
-        assertThat(heap.taken()).isZero();
-        assertThat(offHeap.taken()).isEqualTo(3 * LARGE);
+        assertThat(heap.usedBytes()).isZero();
+        assertThat(offHeap.usedBytes()).isEqualTo(3 * LARGE);
     }
 
     @Test
-    void blocksLiveUntilTheLastHolderLetsGo() {
+    void blocksLiveUntilLastReferenceIsReleased() {
         ByteBuffer block = memory.allocate(LARGE);
         memory.retain();
         memory.close();
         assertThat(block.get(0)).isZero();
-        assertThat(offHeap.taken()).isEqualTo(LARGE);
+        assertThat(offHeap.usedBytes()).isEqualTo(LARGE);
         memory.release();
         assertThatThrownBy(() -> block.get(0)).isInstanceOf(IllegalStateException.class);
-        assertThat(offHeap.taken()).isZero();
+        assertThat(offHeap.usedBytes()).isZero();
         assertThatThrownBy(memory::release).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(memory::retain).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void whoComesWhenItIsFreeTakesNothing() {
+    void rejectsAllocationAfterClose() {
         memory.close();
         assertThatThrownBy(() -> memory.allocate(1)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> memory.allocate(LARGE)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> memory.countHeap(1)).isInstanceOf(IllegalStateException.class);
-        assertThat(heap.taken() + offHeap.taken()).isZero();
+        assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero();
     }
 
     @Test
-    void workThatHoldsItGoesOnWhenTheRequestIsOver() {
-        ByteBuffer block = memory.held(() -> {
+    void retainedTaskCanContinueAfterRequestEnds() {
+        ByteBuffer block = memory.whileRetained(() -> {
             memory.close();
             return memory.allocate(LARGE).putLong(0, 1);
         });
         assertThatThrownBy(() -> block.get(0)).isInstanceOf(IllegalStateException.class);
-        assertThat(offHeap.taken()).isZero();
+        assertThat(offHeap.usedBytes()).isZero();
     }
 
     @Test
-    void whatIsRefusedTakesNothing() {
+    void rejectedAllocationUsesNoBudget() {
         assertThatThrownBy(() -> memory.allocate(17 << 20)).isInstanceOf(LynseException.class);
         assertThatThrownBy(() -> memory.allocate(1L << 40)).isInstanceOf(LynseException.class);
         assertThatThrownBy(() -> memory.countHeap(5 << 20)).isInstanceOf(LynseException.class);
-        assertThat(heap.taken() + offHeap.taken()).isZero();
+        assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero();
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ByteRunsTest {
 
     @Test
-    void aRunMayEndWhereABufferMustEnd(@TempDir Path dir) throws IOException {
+    void runCanEndAtMaximumBufferOffset(@TempDir Path dir) throws IOException {
         try (var file = FileChannel.open(dir.resolve("sparse"), StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             int end = Integer.MAX_VALUE;
             int length = 100_000;

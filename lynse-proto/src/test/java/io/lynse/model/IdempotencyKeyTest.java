@@ -20,32 +20,32 @@ class IdempotencyKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"k", "8e03978e-40d5-43dd-bc93-6894a57f9324", "\"quoted as the standard has it\"", "a/b c~!"})
-    void takesPrintableText(String text) {
+    void acceptsPrintableAscii(String text) {
         assertThat(new IdempotencyKey(text).text()).isEqualTo(text);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "tab\there", "é", "line\n", "nul\0"})
-    void refusesOtherCharactersAndNothing(String text) {
-        assertRefused(text);
+    void rejectsEmptyKeyAndOtherCharacters(String text) {
+        assertRejected(text);
     }
 
     @Test
-    void hasALength() {
+    void limitsLength() {
         assertThat(new IdempotencyKey("k".repeat(255)).text()).hasSize(255);
-        assertRefused("k".repeat(256));
+        assertRejected("k".repeat(256));
     }
 
-    private static void assertRefused(String text) {
-        assertThatThrownBy(() -> new IdempotencyKey(text)).isInstanceOfSatisfying(LynseException.class, refused ->
-                assertThat(refused.error()).isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> {
+    private static void assertRejected(String text) {
+        assertThatThrownBy(() -> new IdempotencyKey(text)).isInstanceOfSatisfying(LynseException.class, rejected ->
+                assertThat(rejected.error()).isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> {
                     assertThat(error.field()).isEqualTo("Idempotency-Key");
                     assertThat(error.reason()).startsWith("Idempotency-Key: ");
                 }));
     }
 
     @Test
-    void collectionsAndPartsHaveWriteIdsOfTheirOwn() {
+    void writeIdDependsOnCollectionKeyAndPart() {
         byte[] id = new IdempotencyKey("k").writeId(ONE, "p");
         assertThat(id).hasSize(16).isEqualTo(new IdempotencyKey("k").writeId(ONE, "p"));
         assertThat(id).isNotEqualTo(new IdempotencyKey("k").writeId(new CollectionId(2), "p"));
@@ -81,7 +81,7 @@ class IdempotencyKeyTest {
     }
 
     @Test
-    void theFormOfTheIdsIsNotPartOfTheRequestAndNothingIsReadAway() {
+    void digestIgnoresIdRepresentationAndDoesNotConsumeBuffers() {
         Vectors vectors = Vectors.of(new float[] {1}, new float[] {2});
         var range = new RowBatch(WriteKind.ADD, vectors, Ids.range(5, 2), FieldBlock.NONE);
         var list = new RowBatch(WriteKind.ADD, vectors, Ids.of(5, 6), FieldBlock.NONE);

@@ -21,7 +21,7 @@ class IdsTest {
     }
 
     @Test
-    void theCheapestFormIsTaken() {
+    void choosesMostCompactForm() {
         assertThat(Ids.of(List.of(RowId.of(3), RowId.of(1)))).isEqualTo(Ids.of(3, 1));
         assertThat(Ids.of(List.of(RowId.of(3), RowId.of("x")))).isInstanceOf(Ids.Mixed.class);
         assertThat(Ids.of(List.of())).isEqualTo(Ids.NONE);

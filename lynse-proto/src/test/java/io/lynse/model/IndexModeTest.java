@@ -20,7 +20,7 @@ class IndexModeTest {
     private static final Map<String, Metric> DENSE = Map.of("IP", Metric.IP, "L2", Metric.L2, "COS", Metric.COSINE, "COSINE", Metric.COSINE);
     private static final Map<String, Metric> BITS = Map.of(
             "HAMMING", Metric.HAMMING, "JACCARD", Metric.JACCARD, "TANIMOTO", Metric.TANIMOTO, "DICE", Metric.DICE, "SORENSEN", Metric.DICE);
-    private static final Map<String, Metric> FURTHER = Map.of(
+    private static final Map<String, Metric> OTHER_METRICS = Map.of(
             "L1", Metric.L1, "HAVERSINE", Metric.HAVERSINE, "CORRELATION", Metric.CORRELATION, "HELLINGER", Metric.HELLINGER,
             "WASSERSTEIN", Metric.WASSERSTEIN, "JENSEN-SHANNON", Metric.JENSEN_SHANNON, "CHEBYSHEV", Metric.CHEBYSHEV);
 
@@ -30,10 +30,10 @@ class IndexModeTest {
         var modes = new ArrayList<Mode>();
         add(modes, Family.FLAT, DENSE, "", "-SQ8", "-PQ", "-PQ8", "-PQ16", "-PQ128", "-RABITQ", "-POLARVEC", "-POLARVEC4", "-POLARVEC12");
         add(modes, Family.FLAT, BITS, "", "-BINARY");
-        add(modes, Family.FLAT, FURTHER, "");
+        add(modes, Family.FLAT, OTHER_METRICS, "");
         add(modes, Family.FLAT, Map.of("CANBERRA", Metric.CANBERRA, "BRAY-CURTIS", Metric.BRAY_CURTIS), "");
         add(modes, Family.HNSW, DENSE, "", "-SQ8");
-        add(modes, Family.HNSW, FURTHER, "");
+        add(modes, Family.HNSW, OTHER_METRICS, "");
         add(modes, Family.DISKANN, DENSE, "", "-SQ8", "-PQ", "-PQ32");
         add(modes, Family.IVF, DENSE, "", "-SQ8");
         add(modes, Family.IVF, Map.of("JACCARD", Metric.JACCARD, "HAMMING", Metric.HAMMING), "", "-BINARY");
@@ -57,7 +57,7 @@ class IndexModeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"FLAT", "HNSW", "IVF", "DISKANN", "SPANN"})
-    void aBareFamilyMeansItsInnerProduct(String family) {
+    void familyWithoutMetricDefaultsToInnerProduct(String family) {
         assertThat(IndexMode.parse(family)).contains(new IndexMode(family + "-IP", Family.valueOf(family), Metric.IP));
     }
 
@@ -67,7 +67,7 @@ class IndexModeTest {
         "HNSW-HAMMING", "HNSW-CANBERRA", "HNSW-BRAY-CURTIS", "HNSW-IP-PQ", "HNSW-IP-RABITQ", "IVF-L1", "IVF-IP-PQ", "IVF-TANIMOTO", "SPANN-IP-PQ",
         "SPANN-HAMMING", "DISKANN-L1", "DISKANN-IP-RABITQ", "LSH-IP", "FLAT IP", "FLAT_IP", "FLAT-IP-PQX", "FLAT-IP\nX", "FLAT-İP"
     })
-    void nothingElseIs(String text) {
+    void rejectsUndocumentedModes(String text) {
         assertThat(IndexMode.parse(text)).isEmpty();
     }
 

@@ -23,38 +23,38 @@ class IndexParametersTest {
     }
 
     @Test
-    void aWholeAlphaIsARealOneAllTheSame() {
+    void convertsIntegerAlphaToDouble() {
         assertThat(of("DISKANN-L2", Map.of("alpha", 2L))).isEqualTo(Map.of("alpha", 2.0));
     }
 
     @Test
-    void whatWasNotGivenHasTheDefault() {
+    void missingParameterHasDefault() {
         var parameters = new IndexParameters(Map.of(IndexParameter.M, 8L));
-        assertThat(parameters.whole(IndexParameter.M, 16)).isEqualTo(8);
-        assertThat(parameters.whole(IndexParameter.EF_SEARCH, 64)).isEqualTo(64);
+        assertThat(parameters.intValue(IndexParameter.M, 16)).isEqualTo(8);
+        assertThat(parameters.intValue(IndexParameter.EF_SEARCH, 64)).isEqualTo(64);
     }
 
     @ParameterizedTest
     @CsvSource({
         "HNSW-L2, m, 0", "HNSW-L2, m, -1", "HNSW-L2, m, 513", "HNSW-L2, ef_construction, 3201", "HNSW-L2, ef_search, 2147483648",
         "SPANN-IP, replica_count, 0", "DISKANN-L2, l, 4294967296", "DISKANN-L2, alpha, 0", "FLAT-IP, colour, 1"})
-    void refusesByName(String mode, String name, long value) {
-        assertRefused(mode, name, value);
+    void rejectionNamesTheParameter(String mode, String name, long value) {
+        assertRejected(mode, name, value);
     }
 
     @Test
-    void refusesWhatIsNoNumberOrNoWholeOne() {
-        assertRefused("HNSW-L2", "m", "16");
-        assertRefused("HNSW-L2", "m", 16.0);
-        assertRefused("HNSW-L2", "m", true);
-        assertRefused("DISKANN-L2", "alpha", 0.5);
-        assertRefused("DISKANN-L2", "alpha", Double.NaN);
-        assertRefused("DISKANN-L2", "alpha", Double.POSITIVE_INFINITY);
+    void rejectsWrongTypesAndInvalidRealValues() {
+        assertRejected("HNSW-L2", "m", "16");
+        assertRejected("HNSW-L2", "m", 16.0);
+        assertRejected("HNSW-L2", "m", true);
+        assertRejected("DISKANN-L2", "alpha", 0.5);
+        assertRejected("DISKANN-L2", "alpha", Double.NaN);
+        assertRejected("DISKANN-L2", "alpha", Double.POSITIVE_INFINITY);
     }
 
-    private static void assertRefused(String mode, String name, Object value) {
-        assertThatThrownBy(() -> of(mode, Map.of(name, value))).isInstanceOfSatisfying(LynseException.class, refused ->
-                assertThat(refused.error()).isInstanceOfSatisfying(InvalidArgument.class, error -> {
+    private static void assertRejected(String mode, String name, Object value) {
+        assertThatThrownBy(() -> of(mode, Map.of(name, value))).isInstanceOfSatisfying(LynseException.class, rejected ->
+                assertThat(rejected.error()).isInstanceOfSatisfying(InvalidArgument.class, error -> {
                     assertThat(error.field()).isEqualTo("params." + name);
                     assertThat(error.reason()).contains(name);
                 }));

@@ -16,7 +16,7 @@ class MetricTest {
 
     @ParameterizedTest
     @EnumSource
-    void sortsBestFirstAndNoNumberLast(Metric metric) {
+    void sortsBestFirstAndNanLast(Metric metric) {
         List<Float> ascending = List.of(Float.NEGATIVE_INFINITY, -1f, -0.0f, 1f, 2f, Float.POSITIVE_INFINITY);
         List<Float> expected = new ArrayList<>(metric == Metric.IP ? ascending.reversed() : ascending);
         expected.add(Float.NaN);
@@ -28,7 +28,7 @@ class MetricTest {
 
     @ParameterizedTest
     @EnumSource
-    void zerosAreOneScore(Metric metric) {
+    void signedZerosAreEqual(Metric metric) {
         assertThat(metric.compareScores(0.0f, -0.0f)).isZero();
         assertThat(metric.compareScores(Float.NaN, Float.NaN)).isZero();
         assertThat(metric.compareScores(Float.NaN, 1)).isPositive();
@@ -43,19 +43,19 @@ class MetricTest {
         "bray_curtis, BRAY_CURTIS", "haversine, HAVERSINE", "geo, HAVERSINE", "correlation, CORRELATION", "pearson, CORRELATION",
         "hellinger, HELLINGER", "wasserstein, WASSERSTEIN", "emd, WASSERSTEIN", "jensen_shannon, JENSEN_SHANNON", "js, JENSEN_SHANNON",
     })
-    void knowsEveryAliasOfTheContract(String name, Metric metric) {
+    void parsesEveryDocumentedAlias(String name, Metric metric) {
         assertThat(Metric.named(name)).contains(metric);
         assertThat(Metric.named(" " + name.toUpperCase(java.util.Locale.ROOT))).contains(metric);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "l3", "ip2", "innerproduct"})
-    void knowsNoOther(String name) {
+    void rejectsUnknownNames(String name) {
         assertThat(Metric.named(name)).isEmpty();
     }
 
     @Test
-    void onlyInnerProductGrows() {
+    void higherIsBetterOnlyForInnerProduct() {
         assertThat(Metric.values()).filteredOn(Metric::higherIsBetter).containsExactly(Metric.IP);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamesTest {
 
     @Test
-    void trimsWhatItAllows() {
+    void trimsValidNames() {
         assertThat(Names.database("  db_1.x-Y ")).isEqualTo("db_1.x-Y");
         assertThat(Names.collection("c".repeat(128))).hasSize(128);
         assertThat(Names.collection(".hidden")).isEqualTo(".hidden");
@@ -21,14 +21,14 @@ class NamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "  ", ".", "..", "a..b", "a/b", "a\\b", "a b", "é", "a\0", "a\nb", "\u00A0", "con:", "~", "%2e"})
-    void refusesWhatCouldLeaveItsFolder(String name) {
+    void rejectsNamesThatAreUnsafeAsDirectoryNames(String name) {
         assertThatThrownBy(() -> Names.database(name)).isInstanceOfSatisfying(
-                LynseException.class, refused -> assertThat(refused.error()).isInstanceOfSatisfying(
+                LynseException.class, rejected -> assertThat(rejected.error()).isInstanceOfSatisfying(
                         LynseError.InvalidArgument.class, error -> assertThat(error.field()).isEqualTo("database_name")));
     }
 
     @Test
-    void refusesWhatIsTooLong() {
+    void rejectsTooLongAndEmptyNames() {
         assertThatThrownBy(() -> Names.collection("c".repeat(129)))
                 .hasMessage("Invalid argument: collection name cannot exceed 128 characters");
         assertThatThrownBy(() -> Names.collection(" ")).hasMessage("Invalid argument: collection name cannot be empty");

@@ -48,7 +48,7 @@ class RowIdTest {
     }
 
     @Test
-    void comparesRandomTextsAsTheirBytesDo() {
+    void ordersRandomStringsByUtf8Bytes() {
         var random = new Random(11);
         for (int i = 0; i < 2_000; i++) {
             String a = text(random);
@@ -59,24 +59,24 @@ class RowIdTest {
     }
 
     @Test
-    void refusesWhatIsNoId() {
+    void rejectsInvalidIds() {
         assertThatThrownBy(() -> RowId.of(-1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RowId.of("")).isInstanceOf(IllegalArgumentException.class).hasMessage("string IDs cannot be empty");
-        for (String half : new String[] {"\uD83D", "\uDE00", "a\uD83Db", "\uDE00\uD83D"}) {
-            assertThatThrownBy(() -> RowId.of(half)).isInstanceOf(IllegalArgumentException.class).hasMessage("string IDs must be valid Unicode");
+        for (String unpaired : new String[] {"\uD83D", "\uDE00", "a\uD83Db", "\uDE00\uD83D"}) {
+            assertThatThrownBy(() -> RowId.of(unpaired)).isInstanceOf(IllegalArgumentException.class).hasMessage("string IDs must be valid Unicode");
         }
     }
 
     @Test
-    void aTextCanBeTooLongForARow() {
-        assertThat(RowId.of(Long.MAX_VALUE).fitsRow()).isTrue();
-        assertThat(Stream.of(10, 20_000, RowId.TEXT_BYTES_MAX).map(length -> RowId.of("x".repeat(length)).fitsRow())).containsOnly(true);
-        assertThat(RowId.of("x".repeat(RowId.TEXT_BYTES_MAX + 1)).fitsRow()).isFalse();
-        assertThat(RowId.of("\u00e9".repeat(RowId.TEXT_BYTES_MAX / 2 + 1)).fitsRow()).isFalse();
+    void longStringIdIsNotStorable() {
+        assertThat(RowId.of(Long.MAX_VALUE).isStorable()).isTrue();
+        assertThat(Stream.of(10, 20_000, RowId.TEXT_BYTES_MAX).map(length -> RowId.of("x".repeat(length)).isStorable())).containsOnly(true);
+        assertThat(RowId.of("x".repeat(RowId.TEXT_BYTES_MAX + 1)).isStorable()).isFalse();
+        assertThat(RowId.of("\u00e9".repeat(RowId.TEXT_BYTES_MAX / 2 + 1)).isStorable()).isFalse();
     }
 
     @Test
-    void fiveAndItsTextAreDifferent() {
+    void integerIdDiffersFromEquivalentString() {
         assertThat(RowId.of(5)).isNotEqualTo(RowId.of("5"));
         assertThat(RowId.of(5)).hasToString("5");
         assertThat(RowId.of("5")).hasToString("5");

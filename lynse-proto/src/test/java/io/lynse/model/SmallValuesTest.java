@@ -20,20 +20,20 @@ class SmallValuesTest {
 
     @ParameterizedTest
     @CsvSource({"17637, 7637", "10001, 1", "65535, 55535", "50000, 40000", "45536, 35536"})
-    void aGrpcPortTellsTheLowestHttpPortThatItBelongsTo(int grpc, int http) {
+    void grpcPortMapsToLowestMatchingHttpPort(int grpc, int http) {
         assertThat(GrpcPort.httpPort(grpc)).isEqualTo(http);
         assertThat(GrpcPort.of(http)).isEqualTo(grpc);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 10_000, 65_536, -20_000})
-    void noHttpPortBelongsToAnyOther(int grpc) {
+    void rejectsGrpcPortWithoutHttpPort(int grpc) {
         assertThatThrownBy(() -> GrpcPort.httpPort(grpc)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, 65_536})
-    void grpcPortRefusesWhatIsNoPort(int port) {
+    void rejectsInvalidHttpPort(int port) {
         assertThatThrownBy(() -> GrpcPort.of(port)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -48,7 +48,7 @@ class SmallValuesTest {
     }
 
     @Test
-    void theHybridClockFollowsTheWallAndNeverGoesBack() {
+    void hybridClockFollowsWallClockAndNeverGoesBack() {
         var wall = new AtomicLong(1_000);
         var clock = new HybridClock(wall::get);
         assertThat(clock.next()).isEqualTo(1_000L << 16);
@@ -60,7 +60,7 @@ class SmallValuesTest {
     }
 
     @Test
-    void theHybridClockStaysAheadOfWhatItWasShown() {
+    void hybridClockStaysAheadOfObservedTimestamps() {
         var clock = new HybridClock(() -> 1_000);
         clock.observe(2_000L << 16);
         assertThat(clock.next()).isEqualTo((2_000L << 16) + 1);
@@ -96,7 +96,7 @@ class SmallValuesTest {
     }
 
     @Test
-    void stampsOrderByClockThenPlace() {
+    void stampsOrderByClockThenPosition() {
         assertThat(new OrderStamp(1, 9)).isLessThan(new OrderStamp(2, 0));
         assertThat(new OrderStamp(2, 0)).isLessThan(new OrderStamp(2, 1));
     }

@@ -51,7 +51,7 @@ class VectorsTest {
     }
 
     @Test
-    void readsAPartOfALargerBufferOutsideTheHeap() {
+    void readsSliceOfOffHeapBuffer() {
         ByteBuffer all = ByteBuffer.allocateDirect(32).order(ByteOrder.LITTLE_ENDIAN);
         all.putFloat(8, 1.5f).putFloat(12, 2.5f).position(8).limit(16);
         Vectors vectors = new Vectors(1, 2, ElementType.FLOAT32, all.asReadOnlyBuffer());
@@ -60,7 +60,7 @@ class VectorsTest {
     }
 
     @Test
-    void refusesAnotherShapeThanItsBytes() {
+    void rejectsShapeThatDoesNotMatchBuffer() {
         assertThatThrownBy(() -> new Vectors(2, 2, ElementType.FLOAT32, ByteBuffer.allocate(15)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Expected 16 bytes, got 15");

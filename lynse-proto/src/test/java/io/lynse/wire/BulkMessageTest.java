@@ -25,23 +25,23 @@ class BulkMessageTest {
     private final byte[] fields = bytes(300);
     private final WriteRows head = WriteRows.newBuilder().setCollectionId(7).setCount(5).setDimension(10_000).setRequestDigest(-1)
             .setWriteId(ByteString.copyFrom(bytes(16))).build();
-    private final WriteRows whole = head.toBuilder().setVectors(ByteString.copyFrom(vectors)).setFields(ByteString.copyFrom(fields)).build();
+    private final WriteRows complete = head.toBuilder().setVectors(ByteString.copyFrom(vectors)).setFields(ByteString.copyFrom(fields)).build();
 
     @Test
-    void isOnTheWireWhatProtobufWouldWrite() throws IOException {
+    void serializesLikeProtobuf() throws IOException {
         var message = new BulkMessage(head, List.of(part(VECTORS, vectors), part(FIELDS, fields)));
-        assertThat(message.size()).isEqualTo(whole.getSerializedSize());
+        assertThat(message.size()).isEqualTo(complete.getSerializedSize());
         ByteBuffer written = ByteBuffer.allocateDirect((int) message.size() + 3).position(3);
         message.writeTo(written);
         assertThat(written.hasRemaining()).isFalse();
-        assertThat(WriteRows.parseFrom(written.position(3))).isEqualTo(whole);
+        assertThat(WriteRows.parseFrom(written.position(3))).isEqualTo(complete);
         var streamed = new ByteArrayOutputStream();
         message.writeTo(streamed);
-        assertThat(WriteRows.parseFrom(streamed.toByteArray())).isEqualTo(whole);
+        assertThat(WriteRows.parseFrom(streamed.toByteArray())).isEqualTo(complete);
     }
 
     @Test
-    void aFieldMayLieInRuns() throws IOException {
+    void writesFieldFromSeveralRuns() throws IOException {
         ByteBuffer source = ByteBuffer.allocateDirect(vectors.length).put(vectors).flip();
         var runs = new ByteRuns.Builder(source, 4);
         runs.add(100_000, 90_000);
@@ -71,8 +71,8 @@ class BulkMessageTest {
     }
 
     @Test
-    void isTakenApartIntoViews() throws IOException {
-        ByteBuffer payload = ByteBuffer.allocateDirect(whole.getSerializedSize() + 9).position(4).put(whole.toByteArray());
+    void splitsIntoViews() throws IOException {
+        ByteBuffer payload = ByteBuffer.allocateDirect(complete.getSerializedSize() + 9).position(4).put(complete.toByteArray());
         payload.limit(payload.position()).position(4);
         BulkMessage.Split split = BulkMessage.split(payload, VECTORS, FIELDS);
         assertThat(WriteRows.parseFrom(split.head())).isEqualTo(head);
@@ -81,19 +81,19 @@ class BulkMessageTest {
     }
 
     @Test
-    void fieldsThatAreNotThereAreEmptyAndTheLastOfTwoCounts() throws IOException {
+    void missingFieldIsEmptyAndLastDuplicateWins() throws IOException {
         var twice = new ByteArrayOutputStream();
-        whole.writeTo(twice);
+        complete.writeTo(twice);
         WriteRows.newBuilder().setVectors(ByteString.copyFromUtf8("last")).build().writeTo(twice);
         BulkMessage.Split split = BulkMessage.split(ByteBuffer.wrap(twice.toByteArray()), VECTORS, 99);
         assertThat(split.parts()).containsExactly(ByteBuffer.wrap("last".getBytes(java.nio.charset.StandardCharsets.US_ASCII)), ByteBuffer.allocate(0));
-        assertThat(WriteRows.parseFrom(split.head())).isEqualTo(whole.toBuilder().clearVectors().build());
+        assertThat(WriteRows.parseFrom(split.head())).isEqualTo(complete.toBuilder().clearVectors().build());
         assertThat(BulkMessage.split(ByteBuffer.allocate(0), 1).head()).isEmpty();
     }
 
     /** Mutated bytes must either be rejected, or be split into the same content that protobuf parses. */
     @Test
-    void brokenBytesAreRefused() {
+    void rejectsMalformedBytes() {
         byte[] good = RowsReply.newBuilder().setDimension(3).addStampClocks(1).addStampPlaces(300).setVectors(ByteString.copyFrom(bytes(40))).build().toByteArray();
         long seed = System.nanoTime();
         var random = new Random(seed);
@@ -105,7 +105,7 @@ class BulkMessageTest {
                 RowsReply read = RowsReply.parseFrom(broken);
                 assertThat(split.parts().getFirst()).as("seed %d", seed).isEqualTo(read.getVectors().asReadOnlyByteBuffer());
                 assertThat(RowsReply.parseFrom(split.head())).as("seed %d", seed).isEqualTo(read.toBuilder().clearVectors().build());
-            } catch (InvalidProtocolBufferException refused) {
+            } catch (InvalidProtocolBufferException rejected) {
                 // A rejection by either parser is enough, because callers always parse the head after splitting.
             }
         }

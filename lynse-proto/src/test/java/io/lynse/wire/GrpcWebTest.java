@@ -29,7 +29,7 @@ class GrpcWebTest {
     private static final int MAX = 8;
 
     @Test
-    void messagesComeInTheOrderInWhichTheyWereWritten() throws IOException {
+    void readsMessagesInWriteOrder() throws IOException {
         var body = new ByteArrayOutputStream();
         Frame.message(new byte[] {1, 2}).write(body);
         Frame.message(new byte[0]).write(body);
@@ -42,7 +42,7 @@ class GrpcWebTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0000000002" + "01", "00000000", "0000000009" + "010203040506070809", "00ffffffff", "07" + "00000000"})
-    void whatIsNoFrameIsRefused(String hex) {
+    void rejectsMalformedFrame(String hex) {
         assertThatThrownBy(() -> read(new ByteArrayInputStream(HexFormat.of().parseHex(hex)))).isInstanceOf(IOException.class);
     }
 
@@ -53,28 +53,28 @@ class GrpcWebTest {
 
     @ParameterizedTest
     @FieldSource("ERRORS")
-    void anErrorArrivesAsItWas(LynseError error) throws IOException {
+    void roundTripsError(LynseError error) throws IOException {
         StatusRuntimeException sent = GrpcErrors.toGrpc(error);
-        StatusException received = Frame.end(sent.getStatus(), sent.getTrailers()).ended();
+        StatusException received = Frame.end(sent.getStatus(), sent.getTrailers()).parseStatus();
         assertThat(GrpcErrors.fromGrpc(received)).contains(error);
         assertThat(received.getStatus().getCode()).isEqualTo(sent.getStatus().getCode());
         assertThat(received.getStatus().getDescription()).isEqualTo(error.message());
     }
 
     @Test
-    void peopleCanReadTheTrailers() {
+    void trailersAreHumanReadable() {
         Frame end = Frame.end(Status.INVALID_ARGUMENT.withDescription("fence: it names no group"), null);
         assertThat(new String(end.bytes(), StandardCharsets.US_ASCII)).isEqualTo("grpc-status:3\r\ngrpc-message:fence: it names no group\r\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "grpc-status:x", "grpc-message:without a status", "no trailer", "grpc-status:0\r\nlynse-error-bin:***"})
-    void trailersThatMakeNoSenseAreRefused(String text) {
-        assertThatThrownBy(() -> new Frame(true, text.getBytes(StandardCharsets.US_ASCII)).ended()).isInstanceOf(IOException.class);
+    void rejectsMalformedTrailers(String text) {
+        assertThatThrownBy(() -> new Frame(true, text.getBytes(StandardCharsets.US_ASCII)).parseStatus()).isInstanceOf(IOException.class);
     }
 
     @Test
-    void aTimeoutArrivesAsItWas() {
+    void roundTripsTimeout() {
         assertThat(GrpcWeb.timeout(GrpcWeb.timeout(Duration.ofMillis(1500)))).isEqualTo(Duration.ofMillis(1500));
         assertThat(GrpcWeb.timeout(Duration.ofNanos(1))).isEqualTo("1m");
         assertThat(GrpcWeb.timeout(Duration.ofDays(999))).isEqualTo("99999999m");
@@ -83,7 +83,7 @@ class GrpcWebTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "m", "-5m", "123456789m", "5 m", "5x"})
-    void whatIsNoTimeoutIsRefused(String header) {
+    void rejectsMalformedTimeout(String header) {
         assertThatThrownBy(() -> GrpcWeb.timeout(header)).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -14,19 +14,19 @@ import org.junit.jupiter.api.Test;
 class IndexWireTest {
 
     @Test
-    void everyParameterHasAFieldOfItsNameAndNoOtherIsThere() {
+    void messageHasExactlyOneFieldPerParameter() {
         var fields = io.lynse.wire.v1.IndexParameters.getDescriptor().getFields();
         assertThat(fields).extracting(FieldDescriptor::getName).containsExactlyInAnyOrderElementsOf(
                 Arrays.stream(IndexParameter.values()).map(IndexParameter::text).toList());
     }
 
     @Test
-    void everyParameterComesBackAsItWent() {
+    void roundTripsEveryParameter() {
         for (String family : new String[] {"FLAT-L2", "HNSW-L2", "DISKANN-L2", "IVF-L2", "SPANN-L2"}) {
             IndexMode mode = IndexMode.parse(family).orElseThrow();
             var values = new HashMap<IndexParameter, Number>();
             for (IndexParameter parameter : IndexParameter.values()) {
-                if (parameter.isFor(mode.family())) values.put(parameter, parameter == IndexParameter.ALPHA ? (Number) 1.25 : (Number) (7 + values.size()));
+                if (parameter.appliesTo(mode.family())) values.put(parameter, parameter == IndexParameter.ALPHA ? (Number) 1.25 : (Number) (7 + values.size()));
             }
             var parameters = new IndexParameters(values);
             assertThat(IndexWire.parameters(mode, IndexWire.message(parameters))).isEqualTo(parameters);
@@ -34,7 +34,7 @@ class IndexWireTest {
     }
 
     @Test
-    void whatIsOutOfItsBoundsIsRefusedByName() {
+    void rejectsOutOfRangeParameterByName() {
         IndexMode mode = IndexMode.parse("HNSW-L2").orElseThrow();
         var none = io.lynse.wire.v1.IndexParameters.newBuilder().setM(0).build();
         assertThatThrownBy(() -> IndexWire.parameters(mode, none)).hasMessageContaining("m must be an integer between 1 and 512: 0");

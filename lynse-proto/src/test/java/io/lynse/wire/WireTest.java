@@ -56,12 +56,12 @@ class WireTest {
 
     @ParameterizedTest
     @MethodSource("ids")
-    void idsKeepTheirForm(Ids ids) {
+    void idsKeepTheirRepresentation(Ids ids) {
         assertThat(Wire.ids(Wire.ids(ids))).isEqualTo(ids);
     }
 
     @Test
-    void idsOfTwoFormsAreRefused() {
+    void rejectsMalformedIds() {
         var two = Wire.ids(Ids.of(1)).toBuilder().setRange(Wire.ids(Ids.range(0, 2)).getRange()).build();
         assertThatThrownBy(() -> Wire.ids(two)).isInstanceOf(IllegalArgumentException.class);
         var negative = io.lynse.wire.v1.Ids.newBuilder().addInts(-1).build();
@@ -80,22 +80,22 @@ class WireTest {
 
     @ParameterizedTest
     @MethodSource("batches")
-    void batchesComeBack(RowBatch batch) throws InvalidProtocolBufferException {
+    void roundTripsBatches(RowBatch batch) throws InvalidProtocolBufferException {
         WriteRows sent = Wire.writeRows(COLLECTION, batch, 99L << 16, WRITE_ID);
         WriteRows received = WriteRows.parseFrom(sent.toByteString());
         assertThat(received.getCollectionId()).isEqualTo(7);
         assertThat(received.getStamps().getClock()).isEqualTo(99L << 16);
         assertThat(received.getWriteId().toByteArray()).isEqualTo(WRITE_ID);
-        RowBatch back = Wire.rowBatch(received);
-        assertThat(back.kind()).isEqualTo(batch.kind());
-        assertThat(back.vectors()).isEqualTo(batch.vectors());
-        assertThat(back.fields()).isEqualTo(batch.fields());
-        assertThat(back.places()).isEqualTo(batch.places());
-        assertThat(back.ids()).isEqualTo(batch.ids());
+        RowBatch decoded = Wire.rowBatch(received);
+        assertThat(decoded.kind()).isEqualTo(batch.kind());
+        assertThat(decoded.vectors()).isEqualTo(batch.vectors());
+        assertThat(decoded.fields()).isEqualTo(batch.fields());
+        assertThat(decoded.positions()).isEqualTo(batch.positions());
+        assertThat(decoded.ids()).isEqualTo(batch.ids());
     }
 
     @Test
-    void aPartOfABatchHasItsRowsAndKeepsTheirPlaces() throws InvalidProtocolBufferException {
+    void partOfBatchKeepsRowsAndTheirPositions() throws InvalidProtocolBufferException {
         var vectors = Vectors.of(new float[] {0, 1}, new float[] {2, 3}, new float[] {4, 5}, new float[] {6, 7});
         var fields = FieldBlock.of(Arrays.asList(Fields.of(Map.of("n", 0)), null, Fields.of(Map.of("n", 2)), Fields.EMPTY));
         var batch = new RowBatch(WriteKind.UPSERT, vectors, Ids.range(7, 4), fields, new int[] {3, 5, 8, 9});
@@ -107,19 +107,19 @@ class WireTest {
         assertThat(part.ids()).isEqualTo(Ids.of(7, 9, 10));
         assertThat(part.vectors()).isEqualTo(Vectors.of(new float[] {0, 1}, new float[] {4, 5}, new float[] {6, 7}));
         assertThat(part.fields()).isEqualTo(FieldBlock.of(Arrays.asList(Fields.of(Map.of("n", 0)), Fields.of(Map.of("n", 2)), Fields.EMPTY)));
-        assertThat(part.places()).containsExactly(3, 8, 9);
+        assertThat(part.positions()).containsExactly(3, 8, 9);
     }
 
     @Test
-    void allRowsOfABatchAreTheBatch() throws InvalidProtocolBufferException {
+    void completeBatchCarriesNoPositions() throws InvalidProtocolBufferException {
         BulkMessage sent = Wire.rowsEntry(COLLECTION, new RowBatch(WriteKind.ADD, VECTORS, Ids.of(1, 2), FIELDS), new int[] {0, 1}, 99, new RequestId(WRITE_ID, 7));
         ByteBuffer payload = ByteBuffer.allocate((int) sent.size());
         sent.writeTo(payload);
-        assertThat(Wire.rowBatch(Wire.rowsEntry(payload.flip())).places()).isNull();
+        assertThat(Wire.rowBatch(Wire.rowsEntry(payload.flip())).positions()).isNull();
     }
 
     @Test
-    void partsThatDoNotFitAreRefused() {
+    void rejectsInconsistentBatch() {
         WriteRows good = Wire.writeRows(COLLECTION, new RowBatch(WriteKind.ADD, VECTORS, Ids.of(1, 2), FIELDS), 1, WRITE_ID);
         assertThat(Wire.rowBatch(good).count()).isEqualTo(2);
         List<WriteRows> bad = List.of(
@@ -137,25 +137,25 @@ class WireTest {
     }
 
     @Test
-    void hitsComeBack() {
+    void roundTripsHits() {
         var hits = new Hits(Ids.of(List.of(RowId.of(4), RowId.of("z"))), new float[] {0.25f, Float.NaN}, FIELDS);
-        Hits back = Wire.hits(Wire.hits(hits));
-        assertThat(back.ids()).isEqualTo(hits.ids());
-        assertThat(back.scores()).containsExactly(hits.scores());
-        assertThat(back.fields()).isEqualTo(FIELDS);
+        Hits decoded = Wire.hits(Wire.hits(hits));
+        assertThat(decoded.ids()).isEqualTo(hits.ids());
+        assertThat(decoded.scores()).containsExactly(hits.scores());
+        assertThat(decoded.fields()).isEqualTo(FIELDS);
         assertThat(Wire.hits(Wire.hits(Hits.NONE)).size()).isZero();
     }
 
     @Test
-    void rowsComeBackWithAndWithoutVectors() throws InvalidProtocolBufferException {
+    void roundTripsRowsWithAndWithoutVectors() throws InvalidProtocolBufferException {
         var stamps = new OrderStamp[] {new OrderStamp(5L << 16, 0), new OrderStamp(5L << 16, 3)};
         for (Vectors vectors : List.of(VECTORS, new Vectors(0, 2, ElementType.FLOAT32, ByteBuffer.allocate(0)))) {
             var rows = new Rows(Ids.of(1, 2), vectors, FIELDS, stamps);
-            Rows back = Wire.rows(RowsReply.parseFrom(Wire.rows(rows).toByteString()));
-            assertThat(back.ids()).isEqualTo(rows.ids());
-            assertThat(back.vectors()).isEqualTo(vectors);
-            assertThat(back.fields()).isEqualTo(FIELDS);
-            assertThat(back.stamps()).containsExactly(stamps);
+            Rows decoded = Wire.rows(RowsReply.parseFrom(Wire.rows(rows).toByteString()));
+            assertThat(decoded.ids()).isEqualTo(rows.ids());
+            assertThat(decoded.vectors()).isEqualTo(vectors);
+            assertThat(decoded.fields()).isEqualTo(FIELDS);
+            assertThat(decoded.stamps()).containsExactly(stamps);
         }
     }
 
@@ -172,7 +172,7 @@ class WireTest {
 
     @ParameterizedTest
     @MethodSource("stats")
-    void statesComeBack(CollectionStats stats) {
+    void roundTripsCollectionStats(CollectionStats stats) {
         assertThat(Wire.stats(Wire.state(stats))).isEqualTo(stats);
     }
 
@@ -183,30 +183,30 @@ class WireTest {
 
     @ParameterizedTest
     @MethodSource("selections")
-    void selectionsComeBack(RowSelection selection) {
+    void roundTripsRowSelections(RowSelection selection) {
         var request = ReadRowsRequest.newBuilder();
         Wire.select(request, selection);
         assertThat(Wire.selection(request.build())).isEqualTo(selection);
     }
 
     @Test
-    void optionsComeBack() {
+    void roundTripsQueryOptions() {
         for (OptionalDouble threshold : List.of(OptionalDouble.empty(), OptionalDouble.of(0), OptionalDouble.of(-1.5))) {
             var options = new Query.Options(10, true, 64, threshold);
-            for (Query.Options each : List.of(options, options.by(Metric.L2), options.where(new Condition("")), options.where(new Condition("n = 1")))) {
+            for (Query.Options each : List.of(options, options.withMetric(Metric.L2), options.where(new Condition("")), options.where(new Condition("n = 1")))) {
                 assertThat(Wire.options(Wire.options(COLLECTION, each))).isEqualTo(each);
             }
         }
     }
 
     @Test
-    void vectorsOfQueriesComeBack() {
+    void roundTripsQueryVectors() {
         assertThat(Wire.vector(Wire.vector(new float[] {1, -0.0f, Float.MAX_VALUE}))).containsExactly(1, -0.0f, Float.MAX_VALUE);
         assertThatThrownBy(() -> Wire.vector(ByteString.copyFrom(new byte[5]))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void elementTypesComeBack() {
+    void roundTripsElementTypes() {
         for (ElementType type : ElementType.values()) assertThat(Wire.elementType(Wire.elementType(type))).isEqualTo(type);
         @Nullable IndexMode none = Wire.stats(Wire.state(stats(
                 new CollectionInfo(COLLECTION, new CollectionName("d", "c"), 1, ElementType.FLOAT32, null, null)))).info().indexMode();

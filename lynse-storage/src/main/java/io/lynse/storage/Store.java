@@ -4,11 +4,11 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.apply.ApplyThread;
-import io.lynse.storage.apply.Commitment;
-import io.lynse.storage.apply.LoggedEntries;
-import io.lynse.storage.apply.Pipeline;
+import io.lynse.storage.apply.CommitTracker;
+import io.lynse.storage.apply.EntryReader;
+import io.lynse.storage.apply.WritePipeline;
 import io.lynse.storage.apply.QueueBudget;
-import io.lynse.storage.apply.Replay;
+import io.lynse.storage.apply.LogReplay;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.checkpoint.CatalogFile;
 import io.lynse.storage.checkpoint.Checkpoints;
@@ -17,20 +17,20 @@ import io.lynse.storage.checkpoint.PinnedCheckpoint;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.DatasetFormat;
-import io.lynse.storage.directory.DamagedCopyException;
+import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.disk.DiskGuard;
 import io.lynse.storage.disk.DiskLevel;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
-import io.lynse.storage.integrity.Scrubbed;
+import io.lynse.storage.integrity.ScrubStats;
 import io.lynse.storage.integrity.Scrubber;
-import io.lynse.storage.integrity.Summing;
-import io.lynse.storage.log.Kept;
-import io.lynse.storage.log.LogDamagedException;
+import io.lynse.storage.integrity.ChecksumWorker;
+import io.lynse.storage.log.RetainedRange;
+import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.StorageResources;
@@ -52,22 +52,22 @@ public final class Store implements AutoCloseable {
     final Applier applier;
     final Checkpoints checkpoints;
     final SnapshotSource snapshots;
-    final ApplyThread applying;
+    final ApplyThread applyThread;
     final ReplicatedLog replicatedLog;
     final Scrubber scrubber;
     private final DatasetFormat format;
     private final DiskGuard disk;
-    private final Pipeline pipeline;
-    private final Summing summing;
-    private final Commitment commitment;
+    private final WritePipeline pipeline;
+    private final ChecksumWorker checksumWorker;
+    private final CommitTracker commitTracker;
 
     private Store(
             DataDirectory directory,
-            OpenedDirectory.Ways options,
+            OpenedDirectory.OpenOptions options,
             WriteAheadLog wal,
             Dataset dataset,
             Applier applier,
-            Commitment commitment,
+            CommitTracker commitTracker,
             CatalogFile catalogFile,
             CatalogFile pinnedFile) {
         StorageSettings settings = options.settings();
@@ -77,35 +77,35 @@ public final class Store implements AutoCloseable {
         this.wal = wal;
         this.dataset = dataset;
         this.applier = applier;
-        this.commitment = commitment;
+        this.commitTracker = commitTracker;
         checkpoints = new Checkpoints(
                 catalogFile, new PinnedCheckpoint(pinnedFile, files, wal), files, wal, applier.memory(), applier::appliedLsn, this::captureState,
                 new Checkpoints.Limits(settings.checkpointInterval(), settings.checkpointLogBytes(), settings.retention()),
                 resources.newCheckpointTasks());
         snapshots = new SnapshotSource(directory, checkpoints, files, wal);
-        disk = new DiskGuard(settings.space(), settings.effectiveWatermarks(), checkpoints::makeRoom, this::useRoom, resources.newDiskCheckTasks());
-        checkpoints.holdBackWhile(disk::isExhausted);
-        checkpoints.leaveFollowersBehindWhile(() -> disk.level() != DiskLevel.OK);
+        disk = new DiskGuard(settings.space(), settings.effectiveWatermarks(), checkpoints::freeDiskSpace, this::onSpaceAvailable, resources.newDiskCheckTasks());
+        checkpoints.pauseWhile(disk::isExhausted);
+        checkpoints.ignoreFollowersWhile(() -> disk.level() != DiskLevel.OK);
         var budget = new QueueBudget(settings.queueBytesMax());
-        summing = new Summing(dataset, resources.newChecksumTasks());
-        applying = new ApplyThread(applier, new LoggedEntries(wal, format), this::applied, budget, commitment);
-        pipeline = new Pipeline(wal, applier, applying, files, budget, settings.queueWait(), disk);
-        replicatedLog = new ReplicatedLog(wal, pipeline, applying, commitment, applier, summing);
+        checksumWorker = new ChecksumWorker(dataset, resources.newChecksumTasks());
+        applyThread = new ApplyThread(applier, new EntryReader(wal, format), this::onApplied, budget, commitTracker);
+        pipeline = new WritePipeline(wal, applier, applyThread, files, budget, settings.queueWait(), disk);
+        replicatedLog = new ReplicatedLog(wal, pipeline, applyThread, commitTracker, applier, checksumWorker);
         scrubber = new Scrubber(dataset::scrub, resources);
     }
 
     /**
      * Opens a data directory and replays its log up to the last committed entry.
      *
-     * @throws LogDamagedException if the log is corrupt
-     * @throws DamagedCopyException if another part that all collections depend on is corrupt
+     * @throws LogCorruptedException if the log is corrupt
+     * @throws CorruptReplicaException if another part that all collections depend on is corrupt
      */
-    static Store open(DataDirectory directory, OpenedDirectory.Ways options) {
+    static Store open(DataDirectory directory, OpenedDirectory.OpenOptions options) {
         DatasetFormat format = options.format();
         LogSettings logSettings = options.settings().log();
         WriteAheadLog wal = null;
         Dataset dataset = null;
-        Commitment commitment = null;
+        CommitTracker commitTracker = null;
         try {
             Path logFolder = directory.resolve(DirectoryLayout.LOG);
             var catalogFile = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format);
@@ -114,29 +114,29 @@ public final class Store implements AutoCloseable {
             pinnedFile.delete(); // before the files that it references are deleted
             CatalogFile.Content found = catalogFile.read();
             wal = WriteAheadLog.open(logFolder, logSettings, found.covered().next());
-            Replay.check(wal, found.state()); // must precede deleting orphans: without the catalog, every collection looks orphaned
-            dataset = format.open(directory, found.state().catalog(), found.folded());
+            LogReplay.verifyLogCoversCatalog(wal, found.state()); // must precede deleting orphans: without the catalog, every collection looks orphaned
+            dataset = format.open(directory, found.state().catalog(), found.flushedLsns());
             var applier = new Applier(dataset, found.applied());
-            commitment = Commitment.open(directory, found.state().lsn(), wal.durableLsn());
-            Replay.run(wal, format, applier, dataset.files(), commitment.committed());
-            var store = new Store(directory, options, wal, dataset, applier, commitment, catalogFile, pinnedFile);
+            commitTracker = CommitTracker.open(directory, found.state().lsn(), wal.durableLsn());
+            LogReplay.run(wal, format, applier, dataset.files(), commitTracker.committed());
+            var store = new Store(directory, options, wal, dataset, applier, commitTracker, catalogFile, pinnedFile);
             store.start(found.covered());
             log.atInfo().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId())
                     .addKeyValue("lsn", applier.appliedLsn()).addKeyValue("collections", dataset.catalog().storedCollections().size()).log("engine opened");
             return store;
         } catch (RuntimeException failure) {
-            for (AutoCloseable opened : new @Nullable AutoCloseable[] {dataset, commitment, wal}) closeQuietly(opened, failure);
+            for (AutoCloseable opened : new @Nullable AutoCloseable[] {dataset, commitTracker, wal}) closeQuietly(opened, failure);
             throw failure;
         }
     }
 
     private void start(Lsn checkpointed) {
         Lsn lastAtOpen = wal.lastLsn();
-        wal.listen(applying);
-        applying.start();
+        wal.addListener(applyThread);
+        applyThread.start();
         checkpoints.start(checkpointed);
         disk.start();
-        dataset.start(new Dataset.Host(checkpoints::soon, disk::isExhausted, () -> !wal.lastLsn().equals(lastAtOpen)));
+        dataset.start(new Dataset.Host(checkpoints::requestCheckpoint, disk::isExhausted, () -> !wal.lastLsn().equals(lastAtOpen)));
         scrubber.start();
     }
 
@@ -146,13 +146,13 @@ public final class Store implements AutoCloseable {
     }
 
     /** Appends an entry on a node that belongs to no shard group. The future completes when the entry is applied. */
-    public CompletableFuture<Applied> submit(Epoch epoch, ParsedEntry entry) {
+    public CompletableFuture<ApplyResult> submit(Epoch epoch, ParsedEntry entry) {
         return pipeline.submit(epoch, entry);
     }
 
     /** Returns whether a write with this id is waiting to be applied or has a cached result. */
     public boolean isDuplicate(WriteId id) {
-        return pipeline.knows(id);
+        return pipeline.isKnownWriteId(id);
     }
 
     /** Takes a checkpoint and pins it for a backup. Blocks. Returns the last LSN that the checkpoint covers. */
@@ -171,16 +171,16 @@ public final class Store implements AutoCloseable {
 
     /** Returns how long the log has been waiting for an fsync or for disk space, or zero. */
     public Duration logWaitTime() {
-        return wal.diskSilence();
+        return wal.currentIoDuration();
     }
 
     /** Returns the size of the log and the reasons why it is retained. */
-    public Kept retainedLog() {
-        return wal.retention().kept();
+    public RetainedRange retainedLog() {
+        return wal.retention().retained();
     }
 
-    public Scrubbed scrubProgress() {
-        return scrubber.scrubbed();
+    public ScrubStats scrubProgress() {
+        return scrubber.stats();
     }
 
     /** Applies the submitted entries, takes a checkpoint and closes all files. */
@@ -190,56 +190,56 @@ public final class Store implements AutoCloseable {
     }
 
     /** Closes all files without a checkpoint, because the data is about to be deleted. */
-    void closeForGood() {
+    void closeWithoutCheckpoint() {
         close(false);
     }
 
     private void close(boolean checkpoint) {
         scrubber.close();
-        summing.close();
+        checksumWorker.close();
         disk.close();
         checkpoints.close();
-        wal.waitForRoomNoLonger();
+        wal.stopWaitingForDiskSpace();
         pipeline.close();
         try {
-            if (checkpoint) checkpoints.last(applier::image);
+            if (checkpoint) checkpoints.finalCheckpoint(applier::image);
             else checkpoints.unpin();
         } catch (RuntimeException failure) {
             log.atWarn().setCause(failure).log("final checkpoint failed; the next start will replay the log");
         }
         dataset.close();
-        commitment.close();
+        commitTracker.close();
         wal.close();
     }
 
-    private void applied(Operation entry, long payloadBytes) {
+    private void onApplied(Operation entry, long payloadBytes) {
         checkpoints.applied(entry, payloadBytes);
-        if (entry.requestsChecksum()) summing.take(applier.appliedLsn());
+        if (entry.requestsChecksum()) checksumWorker.capture(applier.appliedLsn());
     }
 
     private Applier.Image captureState() {
         var captured = new CompletableFuture<Applier.Image>();
-        applying.between(() -> captured.complete(applier.image()));
+        applyThread.runBetweenEntries(() -> captured.complete(applier.image()));
         return captured.join();
     }
 
     /** Reopens the collections that failed on a full disk now that space is available, and replays the entries they lack. */
-    private void useRoom() {
-        if (dataset.failedOnFullDisk()) checkpoints.unpinned(() -> applying.between(this::reopenForRoom));
+    private void onSpaceAvailable() {
+        if (dataset.failedOnFullDisk()) checkpoints.runUnpinned(() -> applyThread.runBetweenEntries(this::reopenAfterDiskFull));
     }
 
-    private void reopenForRoom() {
-        Lsn applied = applier.appliedLsn();
+    private void reopenAfterDiskFull() {
+        Lsn onApplied = applier.appliedLsn();
         // Do not start earlier: the duplicate markers of earlier entries may have been discarded, so duplicates would be applied twice.
-        dataset.reopenAfterDiskFull(applied, held -> Replay.catchUp(wal, format, applier, held.next(), applied));
+        dataset.reopenAfterDiskFull(onApplied, held -> LogReplay.catchUp(wal, format, applier, held.next(), onApplied));
     }
 
-    private static void closeQuietly(@Nullable AutoCloseable opened, Exception because) {
+    private static void closeQuietly(@Nullable AutoCloseable opened, Exception primaryFailure) {
         if (opened == null) return;
         try {
             opened.close();
         } catch (Exception failure) {
-            because.addSuppressed(failure);
+            primaryFailure.addSuppressed(failure);
         }
     }
 }

@@ -43,10 +43,10 @@ public final class MemoryRead implements AutoCloseable {
             List<Future<Long>> sums = new ArrayList<>();
             for (int i = 0; i < threads; i++) {
                 long from = i * part;
-                MemorySegment own = memory.asSlice(from, i == threads - 1 ? memory.byteSize() - from : part);
+                MemorySegment slice = memory.asSlice(from, i == threads - 1 ? memory.byteSize() - from : part);
                 sums.add(pool.submit(() -> {
                     long sum = 0;
-                    for (int pass = 0; pass < count; pass++) sum += sum(own);
+                    for (int pass = 0; pass < count; pass++) sum += sum(slice);
                     return sum;
                 }));
             }
@@ -78,11 +78,11 @@ public final class MemoryRead implements AutoCloseable {
         LongVector c = a;
         LongVector d = a;
         int width = LONGS.vectorByteSize();
-        for (long at = 0; at < memory.byteSize(); at += STEP) {
-            a = a.add(LongVector.fromMemorySegment(LONGS, memory, at, ByteOrder.nativeOrder()));
-            b = b.add(LongVector.fromMemorySegment(LONGS, memory, at + width, ByteOrder.nativeOrder()));
-            c = c.add(LongVector.fromMemorySegment(LONGS, memory, at + 2L * width, ByteOrder.nativeOrder()));
-            d = d.add(LongVector.fromMemorySegment(LONGS, memory, at + 3L * width, ByteOrder.nativeOrder()));
+        for (long offset = 0; offset < memory.byteSize(); offset += STEP) {
+            a = a.add(LongVector.fromMemorySegment(LONGS, memory, offset, ByteOrder.nativeOrder()));
+            b = b.add(LongVector.fromMemorySegment(LONGS, memory, offset + width, ByteOrder.nativeOrder()));
+            c = c.add(LongVector.fromMemorySegment(LONGS, memory, offset + 2L * width, ByteOrder.nativeOrder()));
+            d = d.add(LongVector.fromMemorySegment(LONGS, memory, offset + 3L * width, ByteOrder.nativeOrder()));
         }
         return a.add(b).add(c.add(d)).reduceLanes(VectorOperators.ADD);
     }

@@ -38,10 +38,10 @@ public final class StockFlat implements AutoCloseable {
     /**
      * Writes the index and opens it.
      *
-     * @param folder an empty or missing directory, which the caller must delete afterwards
+     * @param path an empty or missing directory, which the caller must delete afterwards
      */
-    public static StockFlat write(Path folder, Vectors rows) throws IOException {
-        var directory = new MMapDirectory(folder);
+    public static StockFlat write(Path path, Vectors rows) throws IOException {
+        var directory = new MMapDirectory(path);
         try {
             try (var writer = new IndexWriter(directory, config())) {
                 var vector = new float[rows.dimension()];

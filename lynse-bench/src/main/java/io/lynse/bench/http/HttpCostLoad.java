@@ -128,19 +128,19 @@ public final class HttpCostLoad {
         Duration before = cpu(server);
         long start = System.nanoTime();
         long until = start + (long) (seconds * 1e9);
-        long answered = 0;
+        long completed = 0;
         try (var threads = Executors.newFixedThreadPool(connections)) {
             List<Callable<Long>> clients = new ArrayList<>();
             for (int c = 0; c < connections; c++) {
                 int offset = c * requests.size() / connections;
                 clients.add(() -> client(port, requests, offset, until, atMost / connections));
             }
-            for (Future<Long> client : threads.invokeAll(clients)) answered += client.get();
+            for (Future<Long> client : threads.invokeAll(clients)) completed += client.get();
         } catch (Exception failed) {
             throw new IllegalStateException("The load generator failed", failed);
         }
         double elapsed = (System.nanoTime() - start) / 1e9;
-        return new Round(cpu(server).minus(before).toNanos() / 1e3 / answered, answered / elapsed);
+        return new Round(cpu(server).minus(before).toNanos() / 1e3 / completed, completed / elapsed);
     }
 
     private static Duration cpu(ProcessHandle process) {
@@ -148,22 +148,22 @@ public final class HttpCostLoad {
     }
 
     private static long client(int port, List<byte[]> requests, int offset, long until, int atMost) throws IOException {
-        long answered = 0;
+        long completed = 0;
         try (var socket = new Socket("127.0.0.1", port)) {
             socket.setTcpNoDelay(true);
             OutputStream out = socket.getOutputStream();
             InputStream in = new BufferedInputStream(socket.getInputStream(), 16 * 1024);
             byte[] head = new byte[4 * 1024];
-            for (int i = offset; answered < atMost && System.nanoTime() < until; i++) {
+            for (int i = offset; completed < atMost && System.nanoTime() < until; i++) {
                 out.write(requests.get(i % requests.size()));
-                skipAnswer(in, head);
-                answered++;
+                skipResponse(in, head);
+                completed++;
             }
         }
-        return answered;
+        return completed;
     }
 
-    private static void skipAnswer(InputStream in, byte[] head) throws IOException {
+    private static void skipResponse(InputStream in, byte[] head) throws IOException {
         int length = 0;
         while (length < 4 || head[length - 1] != '\n' || head[length - 2] != '\r' || head[length - 3] != '\n') {
             int next = in.read();

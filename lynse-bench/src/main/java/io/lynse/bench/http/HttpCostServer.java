@@ -1,7 +1,7 @@
 package io.lynse.bench.http;
 
 import io.lynse.http.app.HttpApi;
-import io.lynse.http.app.ServiceFace;
+import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.MaintenanceOperations;
@@ -36,18 +36,18 @@ public final class HttpCostServer {
     @Import(HttpApi.class)
     static class App {
         @Bean
-        ServiceFace face() {
-            return ServiceFace.node(Path.of("."), () -> true);
+        ServiceInfo serviceInfo() {
+            return ServiceInfo.node(Path.of("."), () -> true);
         }
 
         @Bean
         Backend backend() {
             Hits hits = tenHits();
-            var answer = new SearchResult(hits, false);
+            var result = new SearchResult(hits, false);
             InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
-                case "search" -> answer;
+                case "search" -> result;
                 case "batchSearch" -> new BatchSearchResult(Collections.nCopies(((Vectors) args[1]).count(), hits), false);
-                case "write" -> given((RowBatch) args[1]);
+                case "write" -> idsOf((RowBatch) args[1]);
                 case "listDatabases", "listCollections" -> java.util.List.of();
                 case "toString" -> "nothing";
                 case "hashCode" -> System.identityHashCode(proxy);
@@ -66,7 +66,7 @@ public final class HttpCostServer {
             return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
 
-        private static Ids given(RowBatch batch) {
+        private static Ids idsOf(RowBatch batch) {
             return batch.ids() == null ? Ids.range(0, batch.count()) : batch.ids();
         }
 

@@ -11,7 +11,7 @@ class MemoryReadTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 4_096, 100_000})
-    void readsEveryByteOnceHoweverManyThreadsShareThem(long bytes) {
+    void readsEveryByteOncePerPassWithAnyThreadCount(long bytes) {
         try (var memory = new MemoryRead(bytes)) {
             assertThat(memory.bytes()).isGreaterThanOrEqualTo(bytes);
             for (int threads = 1; threads <= 3; threads++) {

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 class StockFlatIT {
 
     @Test
-    void findsTheLargestInnerProducts(@TempDir Path folder) throws Exception {
+    void findsTheLargestInnerProducts(@TempDir Path directory) throws Exception {
         var rows = new float[300][];
         for (int i = 0; i < rows.length; i++) rows[i] = new float[] {i % 7, i};
 
-        try (var stock = StockFlat.write(folder, Vectors.of(rows))) {
+        try (var stock = StockFlat.write(directory, Vectors.of(rows))) {
             assertThat(stock.search(new float[] {0, 1}, 3)).containsExactly(299, 298, 297);
             assertThat(stock.search(new float[] {0, -1}, 2)).containsExactly(0, 1);
         }

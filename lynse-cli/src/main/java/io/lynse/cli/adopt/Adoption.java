@@ -24,30 +24,30 @@ public final class Adoption {
     private static final int NUMBERS_PER_BATCH = 400_000;
     private static final int ROWS_PER_BATCH = 1_000;
     /** The index mode that a coordinator assigns to a new collection. */
-    private static final String CLUSTER_DEFAULT = "FLAT-IP";
+    private static final String DEFAULT_INDEX_MODE = "FLAT-IP";
 
     private final LynseClient node;
     private final LynseClient cluster;
-    private final Consumer<Adopted> told;
+    private final Consumer<Adopted> listener;
 
     /**
      * The result for one collection.
      *
      * @param copied rows written by this run
-     * @param there rows that already existed in the cluster
+     * @param existing rows that already existed in the cluster
      * @param deleted rows that were skipped because they have a tombstone on the node
      */
-    public record Adopted(Target collection, long copied, long there, long deleted) {}
+    public record Adopted(Target collection, long copied, long existing, long deleted) {}
 
     /**
      * Prepares the copy.
      *
-     * @param told called after each collection is copied
+     * @param listener called after each collection is copied
      */
-    public Adoption(LynseClient node, LynseClient cluster, Consumer<Adopted> told) {
+    public Adoption(LynseClient node, LynseClient cluster, Consumer<Adopted> listener) {
         this.node = node;
         this.cluster = cluster;
-        this.told = told;
+        this.listener = listener;
     }
 
     /**
@@ -57,60 +57,60 @@ public final class Adoption {
      */
     public void run() {
         for (String database : node.databases()) {
-            Map<String, Object> named = Map.of("database_name", database);
-            cluster.change("/create_database", named, HttpFailure::isUndecided);
-            for (JsonNode collection : node.call("/show_collections", named).path("collections")) {
-                told.accept(adopt(new Target(database, collection.stringValue())));
+            Map<String, Object> requestBody = Map.of("database_name", database);
+            cluster.callWithRetry("/create_database", requestBody, HttpFailure::isRetryableIfIdempotent);
+            for (JsonNode collection : node.call("/show_collections", requestBody).path("collections")) {
+                listener.accept(adopt(new Target(database, collection.stringValue())));
             }
         }
     }
 
     private Adopted adopt(Target collection) {
-        JsonNode config = node.call("/get_collection_config", named(collection)).path("config");
+        JsonNode config = node.call("/get_collection_config", requestBody(collection)).path("config");
         create(collection, config);
-        Set<JsonNode> deleted = ids(node.call("/list_deleted_ids", named(collection)).path("ids"));
-        Set<JsonNode> there = stored(cluster, collection);
+        Set<JsonNode> deleted = ids(node.call("/list_deleted_ids", requestBody(collection)).path("ids"));
+        Set<JsonNode> existingIds = storedIds(cluster, collection);
         var missing = new ArrayList<JsonNode>();
-        long known = 0;
-        for (JsonNode id : stored(node, collection)) {
+        long existing = 0;
+        for (JsonNode id : storedIds(node, collection)) {
             if (deleted.contains(id)) continue;
-            if (there.contains(id)) known++;
+            if (existingIds.contains(id)) existing++;
             else missing.add(id);
         }
         int batch = Math.clamp(NUMBERS_PER_BATCH / Math.max(1, config.path("dim").asInt()), 1, ROWS_PER_BATCH);
         for (int from = 0; from < missing.size(); from += batch) copy(collection, missing.subList(from, Math.min(from + batch, missing.size())));
-        if (known + missing.size() > 0) index(collection); // also if an earlier run stopped just before this step
-        return new Adopted(collection, missing.size(), known, deleted.size());
+        if (existing + missing.size() > 0) copyIndexMode(collection); // also if an earlier run stopped just before this step
+        return new Adopted(collection, missing.size(), existing, deleted.size());
     }
 
     private void create(Target collection, JsonNode config) {
-        Map<String, Object> body = named(collection);
+        Map<String, Object> body = requestBody(collection);
         for (String property : List.of("dim", "dtypes", "description")) {
             if (!config.path(property).isMissingNode() && !config.path(property).isNull()) body.put(property, config.path(property));
         }
-        cluster.change("/required_collection", body, HttpFailure::isUndecided);
+        cluster.callWithRetry("/required_collection", body, HttpFailure::isRetryableIfIdempotent);
     }
 
     private void copy(Target collection, List<JsonNode> ids) {
-        JsonNode rows = node.call("/read_by_only_id", named(collection, Map.of("id", ids))).path("item");
-        Map<String, Object> body = named(collection, Map.of("vectors", rows.path(0), "ids", rows.path(1), "fields", rows.path(2)));
-        cluster.change("/add", body, HttpFailure::isTemporary); // after a 504 the rows may exist, and a retry would be rejected
+        JsonNode rows = node.call("/read_by_only_id", requestBody(collection, Map.of("id", ids))).path("item");
+        Map<String, Object> body = requestBody(collection, Map.of("vectors", rows.path(0), "ids", rows.path(1), "fields", rows.path(2)));
+        cluster.callWithRetry("/add", body, HttpFailure::isTemporary); // after a 504 the rows may exist, and a retry would be rejected
     }
 
     /** Copies the index mode, unless a non-default mode was already chosen in the cluster. */
-    private void index(Target collection) {
+    private void copyIndexMode(Target collection) {
         String mode = indexMode(node, collection);
         String chosen = indexMode(cluster, collection);
-        boolean isFree = chosen == null || chosen.equals(CLUSTER_DEFAULT);
-        if (mode != null && isFree && !mode.equals(chosen)) cluster.change("/build_index", named(collection, Map.of("index_mode", mode)), HttpFailure::isUndecided);
+        boolean isDefault = chosen == null || chosen.equals(DEFAULT_INDEX_MODE);
+        if (mode != null && isDefault && !mode.equals(chosen)) cluster.callWithRetry("/build_index", requestBody(collection, Map.of("index_mode", mode)), HttpFailure::isRetryableIfIdempotent);
     }
 
     private static @Nullable String indexMode(LynseClient from, Target collection) {
-        return from.call("/index_mode", named(collection)).path("index_mode").stringValue(null);
+        return from.call("/index_mode", requestBody(collection)).path("index_mode").stringValue(null);
     }
 
-    private static Set<JsonNode> stored(LynseClient from, Target collection) {
-        return ids(from.call("/query", named(collection, Map.of("return_ids_only", true))).path("result"));
+    private static Set<JsonNode> storedIds(LynseClient from, Target collection) {
+        return ids(from.call("/query", requestBody(collection, Map.of("return_ids_only", true))).path("result"));
     }
 
     private static Set<JsonNode> ids(JsonNode list) {
@@ -119,11 +119,11 @@ public final class Adoption {
         return ids;
     }
 
-    private static Map<String, Object> named(Target collection) {
-        return named(collection, Map.of());
+    private static Map<String, Object> requestBody(Target collection) {
+        return requestBody(collection, Map.of());
     }
 
-    private static Map<String, Object> named(Target collection, Map<String, ?> more) {
+    private static Map<String, Object> requestBody(Target collection, Map<String, ?> more) {
         var body = new HashMap<String, Object>(more);
         body.put("database_name", collection.database());
         body.put("collection_name", collection.collection());

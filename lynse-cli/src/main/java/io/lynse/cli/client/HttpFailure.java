@@ -16,7 +16,7 @@ public final class HttpFailure extends RuntimeException {
     }
 
     /** Returns whether the failure is temporary or the outcome is unknown. An idempotent request can be retried in both cases. */
-    public boolean isUndecided() {
+    public boolean isRetryableIfIdempotent() {
         return isTemporary() || status == 504;
     }
 }

@@ -64,7 +64,7 @@ public final class LynseClient implements AutoCloseable {
         try {
             exchange(request("/readyz").GET().build());
             return true;
-        } catch (HttpFailure | LynseUnreachable notYet) {
+        } catch (HttpFailure | LynseUnreachable notReady) {
             return false;
         }
     }
@@ -79,9 +79,9 @@ public final class LynseClient implements AutoCloseable {
         return params(exchange(json(path, JSON.writeValueAsString(body))));
     }
 
-    /** Like {@link #call}, but retries matching failures through {@link Retry#during}. */
-    public void change(String path, Map<String, ?> body, Predicate<HttpFailure> again) {
-        Retry.during(again, () -> call(path, body));
+    /** Like {@link #call}, but retries matching failures through {@link Retry#run}. */
+    public void callWithRetry(String path, Map<String, ?> body, Predicate<HttpFailure> retryable) {
+        Retry.run(retryable, () -> call(path, body));
     }
 
     public List<String> databases() {
@@ -89,24 +89,24 @@ public final class LynseClient implements AutoCloseable {
     }
 
     /** Runs an operator command and returns the coordinator's response as JSON. */
-    public String operate(String verb, Map<String, Object> body) {
-        return call("/cluster/" + verb, body).toString();
+    public String runOperatorCommand(String command, Map<String, Object> body) {
+        return call("/cluster/" + command, body).toString();
     }
 
     /** Creates a database, dropping any existing database of that name. */
     public void createDatabase(String database) {
-        change("/create_database", Map.of("database_name", database, "drop_if_exists", true), HttpFailure::isUndecided);
+        callWithRetry("/create_database", Map.of("database_name", database, "drop_if_exists", true), HttpFailure::isRetryableIfIdempotent);
     }
 
     /** Opens a collection, or creates it for vectors of this dimension. */
     public void createCollection(Target target, int dim) {
-        Map<String, Object> body = named(target);
+        Map<String, Object> body = requestBody(target);
         body.put("dim", dim);
-        change("/required_collection", body, HttpFailure::isUndecided);
+        callWithRetry("/required_collection", body, HttpFailure::isRetryableIfIdempotent);
     }
 
     public long countRows(Target target) {
-        return call("/collection_shape", named(target)).path("shape").path(0).longValue();
+        return call("/collection_shape", requestBody(target)).path("shape").path(0).longValue();
     }
 
     /**
@@ -131,21 +131,21 @@ public final class LynseClient implements AutoCloseable {
     }
 
     /** Searches through the JSON route and returns up to {@code k} rows, best first. */
-    public List<Found> search(Target target, float[] vector, int k) {
+    public List<SearchHit> search(Target target, float[] vector, int k) {
         JsonNode items = params(exchange(json("/search", searchBody(target, vector, k)))).path("items");
-        var found = new ArrayList<Found>();
+        var found = new ArrayList<SearchHit>();
         for (int i = 0; i < items.path("ids").size(); i++) {
             Map<String, String> texts = items.path("fields").path(i).properties().stream()
                     .filter(field -> field.getValue().isString())
                     .collect(Collectors.toMap(Map.Entry::getKey, field -> field.getValue().stringValue()));
-            found.add(new Found(items.path("ids").path(i).longValue(), items.path("scores").path(i).doubleValue(), texts));
+            found.add(new SearchHit(items.path("ids").path(i).longValue(), items.path("scores").path(i).doubleValue(), texts));
         }
         return found;
     }
 
     /** Returns the JSON body that {@link #search} sends. */
     public static String searchBody(Target target, float[] vector, int k) {
-        Map<String, Object> body = named(target);
+        Map<String, Object> body = requestBody(target);
         body.put("vector", vector);
         body.put("k", k);
         body.put("return_fields", true);
@@ -157,7 +157,7 @@ public final class LynseClient implements AutoCloseable {
         http.shutdownNow();
     }
 
-    private static Map<String, Object> named(Target target) {
+    private static Map<String, Object> requestBody(Target target) {
         var body = new LinkedHashMap<String, Object>();
         body.put("database_name", target.database());
         body.put("collection_name", target.collection());
@@ -189,8 +189,8 @@ public final class LynseClient implements AutoCloseable {
         HttpResponse<byte[]> response;
         try {
             response = http.send(request, BodyHandlers.ofByteArray());
-        } catch (IOException noAnswer) {
-            throw new LynseUnreachable(base, noAnswer);
+        } catch (IOException failure) {
+            throw new LynseUnreachable(base, failure);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new LynseUnreachable(base, interrupted);

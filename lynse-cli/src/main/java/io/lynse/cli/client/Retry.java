@@ -6,33 +6,33 @@ import java.util.function.Predicate;
 /** Retries a call for up to one minute. */
 public final class Retry {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration BACKOFF = Duration.ofMillis(100);
 
     private Retry() {}
 
     /**
      * Runs a call, and repeats it while it fails with a retryable error.
      *
-     * @param again selects the failures to retry
+     * @param retryable selects the failures to retry
      * @throws HttpFailure the first failure that is not retryable, or the last failure when the timeout expires
      */
-    public static void during(Predicate<HttpFailure> again, Runnable call) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    public static void run(Predicate<HttpFailure> retryable, Runnable call) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 call.run();
                 return;
-            } catch (HttpFailure refused) {
-                if (!again.test(refused) || System.nanoTime() > deadline) throw refused;
+            } catch (HttpFailure failure) {
+                if (!retryable.test(failure) || System.nanoTime() > deadline) throw failure;
             }
-            pause();
+            backOff();
         }
     }
 
-    private static void pause() {
+    private static void backOff() {
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(BACKOFF);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(interrupted);

@@ -12,9 +12,9 @@ import tools.jackson.databind.json.JsonMapper;
  * Describes a small cluster on one machine: a coordinator and two shard groups, each with a primary and a replica. This record starts no process and writes no file.
  *
  * @param firstPort HTTP port of the coordinator; the four shard nodes use the following ports
- * @param folder the directory for data, configuration and logs
+ * @param directory the directory for data, configuration and logs
  */
-public record ClusterPlan(int firstPort, Path folder) {
+public record ClusterPlan(int firstPort, Path directory) {
 
     private static final String HOST = "127.0.0.1";
     private static final int GROUPS = 2;
@@ -51,7 +51,7 @@ public record ClusterPlan(int firstPort, Path folder) {
     public List<Node> nodes() {
         var nodes = new ArrayList<Node>();
         nodes.add(new Node("coordinator", firstPort, List.of("serve", "--role", "coordinator", "--host", HOST, "--port", String.valueOf(firstPort),
-                "--cluster-config", configFile().toString(), "--cluster-state", folder.resolve("cluster_state.cache.json").toString())));
+                "--cluster-config", configFile().toString(), "--cluster-state", directory.resolve("cluster_state.cache.json").toString())));
         for (int group = 0; group < GROUPS; group++) {
             nodes.add(shard("sg" + group + "-primary", primaryPort(group)));
             nodes.add(shard("sg" + group + "-replica", primaryPort(group) + 1));
@@ -60,11 +60,11 @@ public record ClusterPlan(int firstPort, Path folder) {
     }
 
     public Path configFile() {
-        return folder.resolve("cluster.json");
+        return directory.resolve("cluster.json");
     }
 
     public Path logFile(Node node) {
-        return folder.resolve(node.name() + ".log");
+        return directory.resolve(node.name() + ".log");
     }
 
     public String coordinatorUri() {
@@ -91,7 +91,7 @@ public record ClusterPlan(int firstPort, Path folder) {
     }
 
     private Node shard(String name, int port) {
-        return new Node(name, port, List.of("serve", "--host", HOST, "--port", String.valueOf(port), "--data-dir", folder.resolve(name).toString()));
+        return new Node(name, port, List.of("serve", "--host", HOST, "--port", String.valueOf(port), "--data-dir", directory.resolve(name).toString()));
     }
 
     private int primaryPort(int group) {

@@ -1,6 +1,6 @@
 package io.lynse.cli.cluster;
 
-import io.lynse.cli.CommandFailed;
+import io.lynse.cli.CommandFailedException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,12 +42,12 @@ public final class LocalCluster implements AutoCloseable {
      *
      * @param description a message with the node's name, its exit code and the end of its log
      */
-    public record Ended(String name, int exitCode, String description) {
+    public record NodeExit(String name, int exitCode, String description) {
 
         private static final Set<Integer> SIGINT_SIGTERM = Set.of(130, 143);
 
         /** Returns whether the node exited on SIGINT or SIGTERM, for example because of Ctrl-C. */
-        public boolean byRequest() {
+        public boolean wasRequested() {
             return SIGINT_SIGTERM.contains(exitCode);
         }
     }
@@ -61,13 +61,13 @@ public final class LocalCluster implements AutoCloseable {
      * Starts all nodes without waiting for them to become ready. On failure, cleans up as {@link #close} does.
      *
      * @param launcher the path of {@code bin/lynse}
-     * @throws CommandFailed if a port is in use
+     * @throws CommandFailedException if a port is in use
      */
     public static LocalCluster start(ClusterPlan plan, Path launcher) throws IOException {
-        var cluster = new LocalCluster(plan, Watchdog.start(plan.folder()));
+        var cluster = new LocalCluster(plan, Watchdog.start(plan.directory()));
         try {
-            refuseTakenPorts(plan);
-            Files.createDirectories(plan.folder());
+            checkPortsFree(plan);
+            Files.createDirectories(plan.directory());
             Files.writeString(plan.configFile(), plan.configJson());
             for (ClusterPlan.Node node : plan.nodes()) cluster.start(node, launcher);
             return cluster;
@@ -82,8 +82,8 @@ public final class LocalCluster implements AutoCloseable {
         command.add(launcher.toString());
         command.addAll(node.arguments());
         Path log = plan.logFile(node);
-        var builder = new ProcessBuilder(command).directory(plan.folder().toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-        clean(builder.environment());
+        var builder = new ProcessBuilder(command).directory(plan.directory().toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+        prepareEnvironment(builder.environment());
         Process process = builder.start();
         process.getOutputStream().close();
         watchdog.watch(process.toHandle());
@@ -91,19 +91,19 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     // Settings for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT and so on) must not affect these nodes.
-    private static void clean(Map<String, String> environment) {
+    private static void prepareEnvironment(Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.equals("PORT") || (name.startsWith("LYNSE_") && !name.equals("LYNSE_JAVA_OPTS")));
         environment.merge("LYNSE_JAVA_OPTS", MEMORY_OPTIONS, (user, defaults) -> defaults + " " + user);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 
     /** Returns the first node that has exited, if any. */
-    public synchronized Optional<Ended> ended() {
+    public synchronized Optional<NodeExit> firstExit() {
         return running.stream().filter(node -> !node.process().isAlive()).findFirst().map(this::describe);
     }
 
     /** Calls the listener asynchronously, once for each node that exits or has already exited. */
-    public synchronized void onEnd(Consumer<Ended> listener) {
+    public synchronized void onExit(Consumer<NodeExit> listener) {
         for (Running node : running) {
             var _ = node.process().onExit().thenAccept(process -> listener.accept(describe(node)));
         }
@@ -114,61 +114,61 @@ public final class LocalCluster implements AutoCloseable {
         return closing;
     }
 
-    private Ended describe(Running node) {
+    private NodeExit describe(Running node) {
         int exitCode = node.process().exitValue();
-        return new Ended(node.node().name(), exitCode, describe(node.node(), "exited (exit code " + exitCode + ")"));
+        return new NodeExit(node.node().name(), exitCode, describe(node.node(), "exited (exit code " + exitCode + ")"));
     }
 
     /** Returns a message with the node's name, the given event and the end of its log. */
-    public String describe(ClusterPlan.Node node, String what) {
+    public String describe(ClusterPlan.Node node, String event) {
         return LogTail.of(plan.logFile(node), TAIL_LINES).stream()
                 .map("  "::concat)
-                .collect(Collectors.joining(System.lineSeparator(), node.name() + " " + what + ". Last lines of its log:" + System.lineSeparator(), ""));
+                .collect(Collectors.joining(System.lineSeparator(), node.name() + " " + event + ". Last lines of its log:" + System.lineSeparator(), ""));
     }
 
     /** Stops every node (SIGTERM, then SIGKILL after ten seconds) and deletes the directory. Idempotent. */
     @Override
     public void close() {
         closing = true;
-        endAll();
+        stopAll();
     }
 
-    private synchronized void endAll() {
+    private synchronized void stopAll() {
         running.forEach(node -> node.process().destroy());
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
-        running.forEach(node -> endBy(deadline, node.process()));
+        running.forEach(node -> awaitExitOrKill(deadline, node.process()));
         running.clear();
-        deleteFolder(plan.folder());
+        deleteDirectory(plan.directory());
         watchdog.close();
     }
 
-    private static void endBy(long deadline, Process process) {
+    private static void awaitExitOrKill(long deadline, Process process) {
         try {
             if (process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) return;
-        } catch (InterruptedException hurry) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         process.destroyForcibly();
         process.onExit().join();
     }
 
-    private static void deleteFolder(Path folder) {
-        if (!Files.exists(folder)) return;
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteDirectory(Path directory) {
+        if (!Files.exists(directory)) return;
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
-        } catch (IOException left) {
-            System.err.println("lynse: could not remove " + folder + ": " + left.getMessage());
+        } catch (IOException failure) {
+            System.err.println("lynse: could not remove " + directory + ": " + failure.getMessage());
         }
     }
 
-    private static void refuseTakenPorts(ClusterPlan plan) {
+    private static void checkPortsFree(ClusterPlan plan) {
         for (ClusterPlan.Node node : plan.nodes()) {
             try (var socket = new ServerSocket()) {
                 // As in the services, a connection in TIME_WAIT does not make the port unavailable.
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
             } catch (IOException taken) {
-                throw new CommandFailed("port %d for %s is already in use (%s): stop the process that uses it, or choose another first port with --port"
+                throw new CommandFailedException("port %d for %s is already in use (%s): stop the process that uses it, or choose another first port with --port"
                         .formatted(node.port(), node.name(), taken.getMessage()), taken);
             }
         }

@@ -33,34 +33,34 @@ final class Watchdog implements AutoCloseable {
             [ -z "$folder" ] || rm -rf "$folder"
             """;
 
-    private final PrintStream orders;
+    private final PrintStream commands;
 
     private Watchdog(Process shell) {
-        this.orders = new PrintStream(shell.getOutputStream(), true, StandardCharsets.UTF_8);
+        this.commands = new PrintStream(shell.getOutputStream(), true, StandardCharsets.UTF_8);
     }
 
     /**
      * Starts the watchdog.
      *
-     * @param folder the directory to delete recursively
+     * @param directory the directory to delete recursively
      */
-    static Watchdog start(Path folder) throws IOException {
+    static Watchdog start(Path directory) throws IOException {
         var watchdog = new Watchdog(new ProcessBuilder("/bin/sh", "-c", SCRIPT)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
-        watchdog.orders.println("folder " + folder.toAbsolutePath());
+        watchdog.commands.println("folder " + directory.toAbsolutePath());
         return watchdog;
     }
 
     void watch(ProcessHandle node) {
-        orders.println("node " + node.pid());
+        commands.println("node " + node.pid());
     }
 
     /** Stops the watchdog without cleaning up. */
     @Override
     public void close() {
-        orders.println("dismiss");
-        orders.close();
+        commands.println("dismiss");
+        commands.close();
     }
 }

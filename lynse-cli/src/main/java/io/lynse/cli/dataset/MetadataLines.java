@@ -32,7 +32,7 @@ final class MetadataLines implements AutoCloseable {
             var unzipped = new GZIPInputStream(Files.newInputStream(file), 1 << 16);
             return new MetadataLines(file, new BufferedReader(new InputStreamReader(unzipped, StandardCharsets.UTF_8)));
         } catch (NoSuchFileException missing) {
-            throw new DataFolderException(file, "is missing");
+            throw new DatasetException(file, "is missing");
         }
     }
 
@@ -44,7 +44,7 @@ final class MetadataLines implements AutoCloseable {
         int row = next++;
         JsonNode id = object.get("id");
         if (id != null && !(id.isIntegralNumber() && id.longValue() == row)) {
-            throw new DataFolderException(file, "line " + (row + 1) + " has id " + id + ", expected " + row + " (the row's number)");
+            throw new DatasetException(file, "line " + (row + 1) + " has id " + id + ", expected " + row + " (the row's number)");
         }
         return new PackageText(text(object, "name"), text(object, "section"), text(object, "description"));
     }
@@ -56,7 +56,7 @@ final class MetadataLines implements AutoCloseable {
         } catch (JacksonException malformed) {
             // Reported below, with the line number.
         }
-        throw new DataFolderException(file, "line " + (next + 1) + " is not a JSON object");
+        throw new DatasetException(file, "line " + (next + 1) + " is not a JSON object");
     }
 
     private static String text(JsonNode object, String key) {

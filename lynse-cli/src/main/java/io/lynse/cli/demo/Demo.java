@@ -1,11 +1,11 @@
 package io.lynse.cli.demo;
 
-import io.lynse.cli.CommandFailed;
+import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.cluster.ClusterPlan;
 import io.lynse.cli.cluster.LocalCluster;
-import io.lynse.cli.dataset.DataFolder;
+import io.lynse.cli.dataset.DatasetDirectory;
 import io.lynse.cli.dataset.Queries;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,17 +21,17 @@ final class Demo {
 
     static final Target TARGET = new Target("demo", "packages");
 
-    private static final Duration START_MAX = Duration.ofMinutes(5);
-    private static final Duration POLL = Duration.ofMillis(100);
-    private static final Duration CALL_MAX = Duration.ofSeconds(60);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     private final ClusterPlan plan;
     private final LocalCluster cluster;
-    private final DataFolder data;
+    private final DatasetDirectory data;
     private final Progress progress;
     private final PrintStream out;
 
-    Demo(ClusterPlan plan, LocalCluster cluster, DataFolder data, Progress progress, PrintStream out) {
+    Demo(ClusterPlan plan, LocalCluster cluster, DatasetDirectory data, Progress progress, PrintStream out) {
         this.plan = plan;
         this.cluster = cluster;
         this.data = data;
@@ -42,36 +42,36 @@ final class Demo {
     /**
      * Runs the demo and returns its measurements.
      *
-     * @throws CommandFailed if a node exits, or is not ready within five minutes
+     * @throws CommandFailedException if a node exits, or is not ready within five minutes
      */
-    DemoFigures run() throws IOException, InterruptedException {
-        try (var client = new LynseClient(URI.create(plan.coordinatorUri()), null, CALL_MAX)) {
+    DemoResults run() throws IOException, InterruptedException {
+        try (var client = new LynseClient(URI.create(plan.coordinatorUri()), null, CALL_TIMEOUT)) {
             awaitReady();
             double ingestRate = load(client);
             long rows = client.countRows(TARGET);
             out.printf("%nFive searches (a query, then package, score and description of the nearest rows):%n");
-            ShownSearches.print(out, client, TARGET, data.queries());
+            ExampleSearches.print(out, client, TARGET, data.queries());
             out.println();
             progress.start("Searching with all " + data.queries().count() + " queries");
-            SearchTrial.Result trial = new SearchTrial(client, TARGET, data.queries()).run();
+            SearchBenchmark.Result trial = new SearchBenchmark(client, TARGET, data.queries()).run();
             progress.done("Searched with all " + data.queries().count() + " queries, three times");
-            Files.writeString(searchFile(), LynseClient.searchBody(TARGET, ShownSearches.floats(data.queries().vector(0)), 3));
-            return new DemoFigures(rows, data.dim(), trial.recall(), trial.p50Millis(), trial.qps(), ingestRate);
+            Files.writeString(searchFile(), LynseClient.searchBody(TARGET, ExampleSearches.decodeHalfFloats(data.queries().vector(0)), 3));
+            return new DemoResults(rows, data.dim(), trial.recall(), trial.p50Millis(), trial.qps(), ingestRate);
         }
     }
 
     /** Prints the measurements as text. */
-    void print(DemoFigures figures) {
+    void print(DemoResults results) {
         Queries queries = data.queries();
-        out.printf("%n  recall@10   %.4f   (%d queries against the ground truth)%n", figures.recallAt10(), queries.count());
-        out.printf("  ingest      %,.0f vectors/s acknowledged   (%d connections, batches of %,d)%n", figures.ingestRowsPerSecond(), Loader.CONNECTIONS, Loader.BATCH_ROWS);
-        out.printf("  search      p50 %.1f ms on one connection, %,.0f searches/s on %d%n", figures.searchP50Millis(), figures.searchQps(), SearchTrial.CONNECTIONS);
+        out.printf("%n  recall@10   %.4f   (%d queries against the ground truth)%n", results.recallAt10(), queries.count());
+        out.printf("  ingest      %,.0f vectors/s acknowledged   (%d connections, batches of %,d)%n", results.ingestRowsPerSecond(), Loader.CONNECTIONS, Loader.BATCH_ROWS);
+        out.printf("  search      p50 %.1f ms on one connection, %,.0f searches/s on %d%n", results.searchP50Millis(), results.searchQps(), SearchBenchmark.CONNECTIONS);
     }
 
     /** Prints the coordinator's address and example requests. */
     void printAddresses() {
         String uri = plan.coordinatorUri();
-        out.printf("%nThe cluster is running. Coordinator: %s   (logs and data: %s)%n", uri, plan.folder());
+        out.printf("%nThe cluster is running. Coordinator: %s   (logs and data: %s)%n", uri, plan.directory());
         out.printf("  curl '%s/cluster_info?tables=false'%n", uri);
         out.printf("  curl -s %s/head -H 'content-type: application/json' -d '{\"database_name\": \"%s\", \"collection_name\": \"%s\", \"n\": 1}'%n",
                 uri, TARGET.database(), TARGET.collection());
@@ -80,7 +80,7 @@ final class Demo {
     }
 
     private Path searchFile() {
-        return plan.folder().resolve("search.json");
+        return plan.directory().resolve("search.json");
     }
 
     private void awaitReady() throws InterruptedException {
@@ -92,14 +92,14 @@ final class Demo {
         try {
             for (ClusterPlan.Node node : plan.nodes()) probes.add(new LynseClient(URI.create("http://127.0.0.1:" + node.port()), null, Duration.ofSeconds(2)));
             while (!waiting.isEmpty()) {
-                cluster.ended().ifPresent(ended -> {
-                    throw new CommandFailed(ended.description());
+                cluster.firstExit().ifPresent(exit -> {
+                    throw new CommandFailedException(exit.description());
                 });
                 long seconds = (System.nanoTime() - start) / 1_000_000_000;
-                if (seconds > START_MAX.toSeconds()) throw new CommandFailed(cluster.describe(waiting.getFirst(), "is not ready after " + seconds + " s"));
+                if (seconds > STARTUP_TIMEOUT.toSeconds()) throw new CommandFailedException(cluster.describe(waiting.getFirst(), "is not ready after " + seconds + " s"));
                 waiting.removeIf(node -> probes.get(plan.nodes().indexOf(node)).isReady());
                 progress.update("Starting " + all + " nodes: " + (all - waiting.size()) + " ready, " + seconds + " s");
-                if (!waiting.isEmpty()) Thread.sleep(POLL);
+                if (!waiting.isEmpty()) Thread.sleep(POLL_INTERVAL);
             }
         } finally {
             probes.forEach(LynseClient::close);

@@ -1,9 +1,9 @@
 package io.lynse.cli.demo;
 
-import io.lynse.cli.CommandFailed;
+import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.cluster.ClusterPlan;
 import io.lynse.cli.cluster.LocalCluster;
-import io.lynse.cli.dataset.DataFolder;
+import io.lynse.cli.dataset.DatasetDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,55 +48,55 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path home = home();
-        DataFolder folder = DataFolder.open(data == null ? home.resolve("samples/debian-packages") : data);
+        DatasetDirectory dataset = DatasetDirectory.open(data == null ? home.resolve("samples/debian-packages") : data);
         ClusterPlan plan = plan();
         var progress = Progress.onStandardOutput();
         // The hook also runs on Ctrl-C and SIGTERM, at any stage of the demo.
         var cluster = LocalCluster.start(plan, home.resolve("bin/lynse"));
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "demo-cleanup"));
         try {
-            var demo = new Demo(plan, cluster, folder, progress, System.out);
-            DemoFigures figures = demo.run();
-            demo.print(figures);
-            if (!once) stay(demo, cluster);
+            var demo = new Demo(plan, cluster, dataset, progress, System.out);
+            DemoResults results = demo.run();
+            demo.print(results);
+            if (!once) runUntilInterrupted(demo, cluster);
             cluster.close();
-            if (once) System.out.println(figures.toJson());
+            if (once) System.out.println(results.toJson());
             return 0;
         } catch (RuntimeException failure) {
             progress.interrupt();
             if (cluster.isClosing()) return INTERRUPTED; // the shutdown hook stopped the nodes, so the failure is expected
-            throw explained(failure, cluster);
+            throw withNodeExit(failure, cluster);
         }
     }
 
     private static Path home() {
         String home = System.getProperty("lynse.home");
-        if (home == null) throw new CommandFailed("start the demo with bin/lynse demo: the demo needs that launcher to start its nodes");
+        if (home == null) throw new CommandFailedException("start the demo with bin/lynse demo: the demo needs that launcher to start its nodes");
         return Path.of(home);
     }
 
     private ClusterPlan plan() throws IOException {
         try {
             ClusterPlan.checkFirstPort(port);
-        } catch (IllegalArgumentException refused) {
-            if (spec == null) throw refused;
-            throw new ParameterException(spec.commandLine(), "--port: " + refused.getMessage(), refused);
+        } catch (IllegalArgumentException invalid) {
+            if (spec == null) throw invalid;
+            throw new ParameterException(spec.commandLine(), "--port: " + invalid.getMessage(), invalid);
         }
         return new ClusterPlan(port, Files.createTempDirectory("lynse-demo-"));
     }
 
     // The user may kill a node on purpose. Report the exit and keep the other nodes running.
-    private static void stay(Demo demo, LocalCluster cluster) throws InterruptedException {
+    private static void runUntilInterrupted(Demo demo, LocalCluster cluster) throws InterruptedException {
         demo.printAddresses();
-        cluster.onEnd(ended -> {
-            if (!ended.byRequest()) System.out.println(System.lineSeparator() + ended.description());
+        cluster.onExit(exit -> {
+            if (!exit.wasRequested()) System.out.println(System.lineSeparator() + exit.description());
         });
         new CountDownLatch(1).await(); // until Ctrl-C or SIGTERM ends this process
     }
 
-    private static RuntimeException explained(RuntimeException failure, LocalCluster cluster) {
-        if (failure instanceof CommandFailed) return failure;
-        return cluster.ended().<RuntimeException>map(ended -> new CommandFailed(failure.getMessage() + System.lineSeparator() + ended.description(), failure))
+    private static RuntimeException withNodeExit(RuntimeException failure, LocalCluster cluster) {
+        if (failure instanceof CommandFailedException) return failure;
+        return cluster.firstExit().<RuntimeException>map(exit -> new CommandFailedException(failure.getMessage() + System.lineSeparator() + exit.description(), failure))
                 .orElse(failure);
     }
 }

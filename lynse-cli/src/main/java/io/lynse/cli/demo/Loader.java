@@ -4,10 +4,10 @@ import io.lynse.cli.client.HttpFailure;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
-import io.lynse.cli.dataset.DataFolder;
+import io.lynse.cli.dataset.DatasetDirectory;
 import io.lynse.cli.dataset.PackageText;
 import io.lynse.cli.dataset.RowChunk;
-import io.lynse.cli.dataset.RowReader;
+import io.lynse.cli.dataset.DatasetReader;
 import io.lynse.model.field.FieldWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,15 +44,15 @@ final class Loader {
      * @param acknowledged called after each batch, from several threads, with the number of rows acknowledged so far
      * @return rows per second, from the first byte read to the last acknowledgement
      */
-    double load(DataFolder folder, LongConsumer acknowledged) throws IOException, InterruptedException {
+    double load(DatasetDirectory dataset, LongConsumer acknowledged) throws IOException, InterruptedException {
         long start = System.nanoTime();
         var rows = new AtomicLong();
-        try (RowReader reader = folder.readRows(BATCH_ROWS); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (DatasetReader reader = dataset.readRows(BATCH_ROWS); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> connections = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS; i++) {
                 connections.add(threads.submit(() -> {
                     for (RowChunk chunk = next(reader); chunk != null; chunk = next(reader)) {
-                        send(folder.dim(), chunk);
+                        send(dataset.dim(), chunk);
                         acknowledged.accept(rows.addAndGet(chunk.rows()));
                     }
                     return null;
@@ -63,7 +63,7 @@ final class Loader {
         return rows.get() * 1e9 / (System.nanoTime() - start);
     }
 
-    private static @Nullable RowChunk next(RowReader reader) throws IOException {
+    private static @Nullable RowChunk next(DatasetReader reader) throws IOException {
         synchronized (reader) {
             return reader.read();
         }
@@ -71,15 +71,15 @@ final class Loader {
 
     // A batch that was rejected with a temporary error was not written, so a retry is safe.
     private void send(int dim, RowChunk chunk) {
-        ByteBuffer fields = fields(chunk.texts());
-        Retry.during(HttpFailure::isTemporary, () -> client.addHalfFloats(target, dim, chunk.firstId(), chunk.rows(), chunk.vectors(), fields.duplicate()));
+        ByteBuffer payload = encodeFields(chunk.texts());
+        Retry.run(HttpFailure::isTemporary, () -> client.addHalfFloats(target, dim, chunk.firstId(), chunk.rows(), chunk.vectors(), payload.duplicate()));
     }
 
     /** Encodes the name, section and description of each row as an LDBF1 payload. */
-    static ByteBuffer fields(List<PackageText> texts) {
+    static ByteBuffer encodeFields(List<PackageText> texts) {
         var records = new FieldWriter();
         for (PackageText text : texts) {
-            records.presentMark();
+            records.beginPresent();
             int object = records.begin();
             records.name("name");
             records.string(text.name());

@@ -13,14 +13,14 @@ class ClusterPlanTest {
     static final ClusterPlan PLAN = new ClusterPlan(7637, Path.of("/tmp/x"));
 
     @Test
-    void aCoordinatorAndTwoGroupsTakeFivePortsInARow() {
+    void usesFiveConsecutivePorts() {
         assertThat(PLAN.nodes()).extracting(ClusterPlan.Node::name).containsExactly("coordinator", "sg0-primary", "sg0-replica", "sg1-primary", "sg1-replica");
         assertThat(PLAN.nodes()).extracting(ClusterPlan.Node::port).containsExactly(7637, 7638, 7639, 7640, 7641);
         assertThat(PLAN.coordinatorUri()).isEqualTo("http://127.0.0.1:7637");
     }
 
     @Test
-    void everyNodeIsStartedAsTheGuideStartsIt() {
+    void nodeArgumentsMatchTheClusterGuide() {
         assertThat(String.join(" ", PLAN.nodes().get(0).arguments())).isEqualTo("serve --role coordinator --host 127.0.0.1 --port 7637 "
                 + "--cluster-config /tmp/x/cluster.json --cluster-state /tmp/x/cluster_state.cache.json");
         assertThat(String.join(" ", PLAN.nodes().get(3).arguments())).isEqualTo("serve --host 127.0.0.1 --port 7640 --data-dir /tmp/x/sg1-primary");
@@ -40,7 +40,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void refusesAFirstPortWithoutRoomForTheOthers() {
+    void rejectsFirstPortOutOfRange() {
         assertThat(new ClusterPlan(65_531, Path.of("/tmp/x")).nodes().getLast().port()).isEqualTo(65_535);
         assertThatThrownBy(() -> new ClusterPlan(65_532, Path.of("/tmp/x"))).hasMessage("the first port must be between 1 and 65531, got 65532");
         assertThatThrownBy(() -> new ClusterPlan(0, Path.of("/tmp/x"))).hasMessage("the first port must be between 1 and 65531, got 0");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.cli.CommandFailed;
+import io.lynse.cli.CommandFailedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.BindException;
@@ -27,18 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests process management with a fake launcher, whose nodes only record their pid and sleep. */
 class LocalClusterIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     Path launcher;
     Path data;
 
     @BeforeEach
     void makeLauncher() throws IOException {
-        data = Files.createDirectory(folder.resolve("data"));
-        launcher = folder.resolve("lynse");
+        data = Files.createDirectory(directory.resolve("data"));
+        launcher = directory.resolve("lynse");
         Files.writeString(launcher, """
                 #!/bin/sh
                 echo "LYNSE_PORT=${LYNSE_PORT:-none} arguments: $* JVM: ${LYNSE_JAVA_OPTS:-}"
@@ -53,7 +53,7 @@ class LocalClusterIT {
         List<ProcessHandle> nodes;
         try (LocalCluster cluster = start()) {
             nodes = awaitNodes();
-            assertThat(cluster.ended()).isEmpty();
+            assertThat(cluster.firstExit()).isEmpty();
             assertThat(data.resolve("cluster.json")).content().contains("shard_groups");
             assertThat(data.resolve("sg1-replica.log")).content().contains("LYNSE_PORT=none", "serve --host 127.0.0.1", "sg1-replica");
             assertThat(data.resolve("sg1-replica.log")).content().contains("JVM: -Xmx512m -XX:MaxDirectMemorySize=2g");
@@ -63,7 +63,7 @@ class LocalClusterIT {
     }
 
     @Test
-    void tellsWhichNodeEndedAndWhatItSaidLast() throws Exception {
+    void reportsExitedNodeWithItsLogTail() throws Exception {
         Files.writeString(launcher, """
                 #!/bin/sh
                 echo "$$" >> ../pids
@@ -73,55 +73,55 @@ class LocalClusterIT {
                 esac
                 """);
         try (LocalCluster cluster = start()) {
-            var told = new CompletableFuture<LocalCluster.Ended>();
-            cluster.onEnd(told::complete);
-            LocalCluster.Ended ended = told.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            var exit = new CompletableFuture<LocalCluster.NodeExit>();
+            cluster.onExit(exit::complete);
+            LocalCluster.NodeExit ended = exit.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(ended.name()).isEqualTo("sg0-replica");
             assertThat(ended.exitCode()).isEqualTo(7);
-            assertThat(ended.byRequest()).isFalse();
+            assertThat(ended.wasRequested()).isFalse();
             assertThat(ended.description()).contains("sg0-replica exited (exit code 7)", "the disk is on fire");
-            assertThat(cluster.ended()).contains(ended);
+            assertThat(cluster.firstExit()).contains(ended);
         }
     }
 
     @Test
-    void refusesAPortThatIsTakenAndStartsNothing() throws IOException {
-        int first = fivePortsInARow();
+    void startsNothingIfAPortIsInUse() throws IOException {
+        int first = findFiveFreePorts();
         try (var taken = new ServerSocket(first + 2, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> LocalCluster.start(new ClusterPlan(first, data), launcher))
-                    .isInstanceOf(CommandFailed.class)
+                    .isInstanceOf(CommandFailedException.class)
                     .hasMessageContaining("port " + taken.getLocalPort() + " for sg0-replica is already in use")
                     .hasMessageContaining("--port");
         }
-        assertThat(folder.resolve("pids")).doesNotExist();
+        assertThat(directory.resolve("pids")).doesNotExist();
         assertThat(data).doesNotExist();
     }
 
     /** Starts the cluster from a separate JVM, and kills that JVM with SIGKILL. */
     @Test
-    void nothingIsLeftEvenWhenItsOwnerIsKilled() throws IOException {
-        Process owner = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), Owner.class.getName(), data.toString(), launcher.toString())
+    void cleansUpWhenTheParentProcessIsKilled() throws IOException {
+        Process parent = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp", System.getProperty("java.class.path"), ParentProcess.class.getName(), data.toString(), launcher.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        try (BufferedReader out = owner.inputReader(StandardCharsets.UTF_8)) {
+        try (BufferedReader out = parent.inputReader(StandardCharsets.UTF_8)) {
             assertThat(out.readLine()).isEqualTo("started");
             List<ProcessHandle> nodes = awaitNodes();
             assertThat(nodes).allMatch(ProcessHandle::isAlive);
-            owner.destroyForcibly();
-            await().atMost(PATIENCE).until(() -> nodes.stream().noneMatch(ProcessHandle::isAlive) && Files.notExists(data));
+            parent.destroyForcibly();
+            await().atMost(TIMEOUT).until(() -> nodes.stream().noneMatch(ProcessHandle::isAlive) && Files.notExists(data));
         } finally {
-            owner.destroyForcibly();
+            parent.destroyForcibly();
         }
     }
 
     /** Starts a cluster and waits to be killed. */
-    static final class Owner {
+    static final class ParentProcess {
 
-        private Owner() {}
+        private ParentProcess() {}
 
         public static void main(String[] arguments) throws IOException, InterruptedException {
-            LocalCluster cluster = startSomewhere(Path.of(arguments[0]), Path.of(arguments[1]));
+            LocalCluster cluster = startOnFreePorts(Path.of(arguments[0]), Path.of(arguments[1]));
             System.out.println("started");
             Thread.sleep(Duration.ofHours(1));
             cluster.close();
@@ -129,15 +129,15 @@ class LocalClusterIT {
     }
 
     private LocalCluster start() throws IOException {
-        return startSomewhere(data, launcher);
+        return startOnFreePorts(data, launcher);
     }
 
-    private static LocalCluster startSomewhere(Path data, Path launcher) throws IOException {
-        return LocalCluster.start(new ClusterPlan(fivePortsInARow(), data), launcher);
+    private static LocalCluster startOnFreePorts(Path data, Path launcher) throws IOException {
+        return LocalCluster.start(new ClusterPlan(findFiveFreePorts(), data), launcher);
     }
 
     // Ports cannot be reserved. These were just free, and are below the ephemeral port range.
-    private static int fivePortsInARow() throws IOException {
+    private static int findFiveFreePorts() throws IOException {
         var sockets = new ArrayList<ServerSocket>();
         for (int attempt = 0; attempt < 20; attempt++) {
             int first = ThreadLocalRandom.current().nextInt(20_000, 32_000);
@@ -155,8 +155,8 @@ class LocalClusterIT {
     }
 
     private List<ProcessHandle> awaitNodes() {
-        Path pids = folder.resolve("pids");
-        await().atMost(PATIENCE).until(() -> Files.exists(pids) && Files.readAllLines(pids).size() == 5);
+        Path pids = directory.resolve("pids");
+        await().atMost(TIMEOUT).until(() -> Files.exists(pids) && Files.readAllLines(pids).size() == 5);
         var nodes = new ArrayList<ProcessHandle>();
         try {
             for (String pid : Files.readAllLines(pids)) ProcessHandle.of(Long.parseLong(pid)).ifPresent(nodes::add);

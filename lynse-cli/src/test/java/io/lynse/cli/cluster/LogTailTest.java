@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class LogTailTest {
 
     @Test
-    void isTheLastLines() {
+    void returnsTheLastLines() {
         assertThat(LogTail.last("a\nb\nc\n", 2)).containsExactly("b", "c");
         assertThat(LogTail.last("a\n", 2)).containsExactly("a");
         assertThat(LogTail.last("", 2)).isEmpty();

@@ -26,20 +26,20 @@ class DataFolderIT {
     static final Path SAMPLE = Path.of("../samples/debian-packages");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
-    void writeFolder() throws IOException {
-        Files.write(folder.resolve("base.f16"), halfFloats(5 * DIM));
-        Files.write(folder.resolve("queries.f16"), halfFloats(2 * DIM));
-        Files.write(folder.resolve("base.meta.jsonl.gz"), gzipped(lines(5)));
-        Files.write(folder.resolve("queries.meta.jsonl.gz"), gzipped(lines(2)));
-        Files.write(folder.resolve("queries.gt100.i32"), truth(2));
+    void writeDataset() throws IOException {
+        Files.write(directory.resolve("base.f16"), halfFloats(5 * DIM));
+        Files.write(directory.resolve("queries.f16"), halfFloats(2 * DIM));
+        Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped(lines(5)));
+        Files.write(directory.resolve("queries.meta.jsonl.gz"), gzipped(lines(2)));
+        Files.write(directory.resolve("queries.gt100.i32"), truth(2));
     }
 
     @Test
     void findsTheDimensionAndTheRows() throws IOException {
-        var data = DataFolder.open(folder);
+        var data = DatasetDirectory.open(directory);
         assertThat(data.dim()).isEqualTo(DIM);
         assertThat(data.rows()).isEqualTo(5);
         assertThat(data.queries().count()).isEqualTo(2);
@@ -50,10 +50,10 @@ class DataFolderIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5, 1000})
-    void readsEveryRowOnceWhateverTheChunk(int chunkRows) throws IOException {
+    void readsEveryRowOnceForAnyChunkSize(int chunkRows) throws IOException {
         var vectors = new ByteArrayOutputStream();
         var names = new ArrayList<String>();
-        try (RowReader rows = DataFolder.open(folder).readRows(chunkRows)) {
+        try (DatasetReader rows = DatasetDirectory.open(directory).readRows(chunkRows)) {
             for (RowChunk chunk = rows.read(); chunk != null; chunk = rows.read()) {
                 assertThat(chunk.firstId()).isEqualTo(names.size());
                 assertThat(chunk.rows()).isBetween(1, chunkRows);
@@ -69,39 +69,39 @@ class DataFolderIT {
     @ParameterizedTest
     @ValueSource(strings = {"base.f16", "queries.f16", "queries.meta.jsonl.gz", "queries.gt100.i32"})
     void namesTheFileThatIsMissing(String name) throws IOException {
-        Files.delete(folder.resolve(name));
-        assertThatThrownBy(() -> DataFolder.open(folder)).isInstanceOf(DataFolderException.class).hasMessageContaining(name).hasMessageContaining("is missing");
+        Files.delete(directory.resolve(name));
+        assertThatThrownBy(() -> DatasetDirectory.open(directory)).isInstanceOf(DatasetException.class).hasMessageContaining(name).hasMessageContaining("is missing");
     }
 
     @Test
-    void refusesVectorsThatAreCutShort() throws IOException {
-        Files.write(folder.resolve("base.f16"), new byte[5 * DIM * 2 - 1]);
-        assertThatThrownBy(() -> DataFolder.open(folder)).hasMessageContaining("base.f16: 29 bytes are not a whole number of vectors of 3 half floats");
+    void rejectsTruncatedVectors() throws IOException {
+        Files.write(directory.resolve("base.f16"), new byte[5 * DIM * 2 - 1]);
+        assertThatThrownBy(() -> DatasetDirectory.open(directory)).hasMessageContaining("base.f16: 29 bytes are not a whole number of vectors of 3 half floats");
     }
 
     @Test
-    void refusesGroundTruthOfAnotherSize() throws IOException {
-        Files.write(folder.resolve("queries.gt100.i32"), truth(3));
-        assertThatThrownBy(() -> DataFolder.open(folder)).hasMessageContaining("queries.gt100.i32: 1200 bytes, expected 800");
+    void rejectsGroundTruthOfWrongSize() throws IOException {
+        Files.write(directory.resolve("queries.gt100.i32"), truth(3));
+        assertThatThrownBy(() -> DatasetDirectory.open(directory)).hasMessageContaining("queries.gt100.i32: 1200 bytes, expected 800");
     }
 
     @Test
-    void refusesMetadataThatDoesNotBelongToTheRows() throws IOException {
-        Files.write(folder.resolve("base.meta.jsonl.gz"), gzipped(lines(4)));
-        assertThatThrownBy(() -> readAll(DataFolder.open(folder))).hasMessageContaining("4 lines, expected 5");
-        Files.write(folder.resolve("base.meta.jsonl.gz"), gzipped("{\"id\": 0}\n{\"id\": 2}\n"));
-        assertThatThrownBy(() -> readAll(DataFolder.open(folder))).hasMessageContaining("line 2 has id 2, expected 1");
-        Files.write(folder.resolve("base.meta.jsonl.gz"), gzipped("{\"id\": 0}\n[1]\n"));
-        assertThatThrownBy(() -> readAll(DataFolder.open(folder))).hasMessageContaining("line 2 is not a JSON object");
+    void rejectsMetadataThatDoesNotMatchTheRows() throws IOException {
+        Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped(lines(4)));
+        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory))).hasMessageContaining("4 lines, expected 5");
+        Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped("{\"id\": 0}\n{\"id\": 2}\n"));
+        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory))).hasMessageContaining("line 2 has id 2, expected 1");
+        Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped("{\"id\": 0}\n[1]\n"));
+        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory))).hasMessageContaining("line 2 is not a JSON object");
     }
 
     @Test
     void theSampleAgreesWithItsGroundTruth() throws IOException {
-        var data = DataFolder.open(SAMPLE);
+        var data = DatasetDirectory.open(SAMPLE);
         assertThat(data.rows()).isEqualTo(5000);
         assertThat(data.dim()).isEqualTo(384);
         float[][] rows = new float[data.rows()][];
-        try (RowReader reader = data.readRows(1000)) {
+        try (DatasetReader reader = data.readRows(1000)) {
             for (RowChunk chunk = reader.read(); chunk != null; chunk = reader.read()) {
                 for (int i = 0; i < chunk.rows(); i++) rows[chunk.firstId() + i] = floats(Arrays.copyOfRange(chunk.vectors(), i * 768, (i + 1) * 768));
             }
@@ -116,8 +116,8 @@ class DataFolderIT {
         }
     }
 
-    private static void readAll(DataFolder data) throws IOException {
-        try (RowReader rows = data.readRows(2)) {
+    private static void readAll(DatasetDirectory data) throws IOException {
+        try (DatasetReader rows = data.readRows(2)) {
             while (rows.read() != null) {}
         }
     }

@@ -33,7 +33,7 @@ class RecallTest {
     }
 
     @Test
-    void refusesAnswersThatDoNotMatchTheQueries() {
+    void rejectsInvalidArguments() {
         assertThatThrownBy(() -> Recall.at(2, List.of(ids(7, 3)), QUERIES)).hasMessage("1 results for 2 queries");
         assertThatThrownBy(() -> Recall.at(0, List.of(), QUERIES)).hasMessage("k must be at least 1: 0");
     }

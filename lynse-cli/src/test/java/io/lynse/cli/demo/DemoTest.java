@@ -2,7 +2,7 @@ package io.lynse.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.cli.client.Found;
+import io.lynse.cli.client.SearchHit;
 import io.lynse.cli.dataset.PackageText;
 import io.lynse.model.field.FieldBlock;
 import java.io.ByteArrayOutputStream;
@@ -19,43 +19,43 @@ import tools.jackson.databind.json.JsonMapper;
 class DemoTest {
 
     @Test
-    void theLastLineHasTheSixKeysAndNeverFlatters() {
-        String line = new DemoFigures(5000, 384, 0.99999999, 1.23456, 412.37, 20_123.49).toJson();
+    void jsonResultHasSixKeysAndRoundsDown() {
+        String line = new DemoResults(5000, 384, 0.99999999, 1.23456, 412.37, 20_123.49).toJson();
         JsonNode json = JsonMapper.shared().readTree(line);
         assertThat(line).doesNotContain("\n");
         assertThat(json.propertyNames()).containsExactly("vectors", "dim", "recall_at_10", "search_p50_ms", "search_qps", "ingest_vectors_per_s");
         assertThat(json.path("vectors").longValue()).isEqualTo(5000);
         assertThat(json.path("recall_at_10").doubleValue()).isEqualTo(0.999999);
         assertThat(json.path("search_qps").doubleValue()).isEqualTo(412.3);
-        assertThat(JsonMapper.shared().readTree(new DemoFigures(1, 1, 1.0, 1, 1, 1).toJson()).path("recall_at_10").doubleValue()).isEqualTo(1.0);
+        assertThat(JsonMapper.shared().readTree(new DemoResults(1, 1, 1.0, 1, 1, 1).toJson()).path("recall_at_10").doubleValue()).isEqualTo(1.0);
     }
 
     @Test
-    void theShownQueriesAreOfDifferentSections() {
-        assertThat(ShownSearches.choose(List.of(query("a"), query("a"), query("b"), query("c"), query("b"), query("d"), query("e"), query("f"))))
+    void exampleQueriesComeFromDifferentSections() {
+        assertThat(ExampleSearches.choose(List.of(query("a"), query("a"), query("b"), query("c"), query("b"), query("d"), query("e"), query("f"))))
                 .containsExactly(0, 2, 3, 5, 6);
-        assertThat(ShownSearches.choose(List.of(query(""), query("")))).containsExactly(0);
-        assertThat(ShownSearches.choose(List.of())).isEmpty();
+        assertThat(ExampleSearches.choose(List.of(query(""), query("")))).containsExactly(0);
+        assertThat(ExampleSearches.choose(List.of())).isEmpty();
     }
 
     @Test
     void aHitIsOneLineOfScoreNameAndDescription() {
-        assertThat(ShownSearches.line(new Found(7, 0.66449, Map.of("name", "httest", "description", "HTTP test tool"))))
+        assertThat(ExampleSearches.formatHit(new SearchHit(7, 0.66449, Map.of("name", "httest", "description", "HTTP test tool"))))
                 .isEqualTo("      0.664  httest                       HTTP test tool");
-        assertThat(ShownSearches.line(new Found(7, 1, Map.of()))).isEqualTo("      1.000  id 7");
-        assertThat(ShownSearches.line(new Found(7, 1, Map.of("description", "x".repeat(300))))).hasSize(110).endsWith("x...");
+        assertThat(ExampleSearches.formatHit(new SearchHit(7, 1, Map.of()))).isEqualTo("      1.000  id 7");
+        assertThat(ExampleSearches.formatHit(new SearchHit(7, 1, Map.of("description", "x".repeat(300))))).hasSize(110).endsWith("x...");
     }
 
     @Test
-    void halfFloatsBecomeTheSameNumbers() {
+    void decodesHalfFloatsExactly() {
         ByteBuffer bytes = ByteBuffer.allocate(6).order(ByteOrder.LITTLE_ENDIAN);
         for (float value : new float[] {0.5f, -2f, 65504f}) bytes.putShort(Float.floatToFloat16(value));
-        assertThat(ShownSearches.floats(bytes.array())).containsExactly(0.5f, -2f, 65504f);
+        assertThat(ExampleSearches.decodeHalfFloats(bytes.array())).containsExactly(0.5f, -2f, 65504f);
     }
 
     @Test
-    void fieldsAreAPayloadThatTheServiceReads() {
-        ByteBuffer payload = Loader.fields(List.of(new PackageText("0ad", "games", "Strategy"), new PackageText("é", "", "")));
+    void encodesFieldsInTheFormatOfTheService() {
+        ByteBuffer payload = Loader.encodeFields(List.of(new PackageText("0ad", "games", "Strategy"), new PackageText("é", "", "")));
         byte[] magic = new byte[5];
         payload.get(magic);
         assertThat(new String(magic, StandardCharsets.US_ASCII)).isEqualTo("LDBF1");
@@ -67,9 +67,9 @@ class DemoTest {
 
     @Test
     void theMedianIsTheLowerOfTheMiddleTwo() {
-        assertThat(SearchTrial.median(new long[] {9, 1, 5})).isEqualTo(5);
-        assertThat(SearchTrial.median(new long[] {4, 1, 3, 2})).isEqualTo(2);
-        assertThat(SearchTrial.median(new long[] {8})).isEqualTo(8);
+        assertThat(SearchBenchmark.median(new long[] {9, 1, 5})).isEqualTo(5);
+        assertThat(SearchBenchmark.median(new long[] {4, 1, 3, 2})).isEqualTo(2);
+        assertThat(SearchBenchmark.median(new long[] {8})).isEqualTo(8);
     }
 
     @Test

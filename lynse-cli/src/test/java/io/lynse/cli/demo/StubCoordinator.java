@@ -18,36 +18,36 @@ import java.util.function.Function;
 public final class StubCoordinator implements AutoCloseable {
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record Asked(String method, String path, String query, Map<String, String> headers, byte[] body) {
+    public record Request(String method, String path, String query, Map<String, String> headers, byte[] body) {
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record Answer(int status, byte[] body) {
-        public static Answer ok(String params) {
-            return new Answer(200, ("{\"status\":\"success\",\"params\":" + params + "}").getBytes(StandardCharsets.UTF_8));
+    public record Response(int status, byte[] body) {
+        public static Response ok(String params) {
+            return new Response(200, ("{\"status\":\"success\",\"params\":" + params + "}").getBytes(StandardCharsets.UTF_8));
         }
 
-        public static Answer error(int status, String body) {
-            return new Answer(status, body.getBytes(StandardCharsets.UTF_8));
+        public static Response error(int status, String body) {
+            return new Response(status, body.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     private final HttpServer server;
-    private final List<Asked> asked = new ArrayList<>();
-    private final Map<String, Function<Asked, Answer>> routes = new HashMap<>();
+    private final List<Request> requests = new ArrayList<>();
+    private final Map<String, Function<Request, Response>> routes = new HashMap<>();
 
     public StubCoordinator() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        server.createContext("/", this::answer);
+        server.createContext("/", this::handle);
         server.start();
     }
 
-    public StubCoordinator on(String path, Function<Asked, Answer> answer) {
-        routes.put(path, answer);
+    public StubCoordinator on(String path, Function<Request, Response> handler) {
+        routes.put(path, handler);
         return this;
     }
 
@@ -55,22 +55,22 @@ public final class StubCoordinator implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
-    public synchronized List<Asked> asked() {
-        return List.copyOf(asked);
+    public synchronized List<Request> requests() {
+        return List.copyOf(requests);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             var headers = new HashMap<String, String>();
             exchange.getRequestHeaders().forEach((name, values) -> headers.put(name, values.getFirst()));
             URI uri = exchange.getRequestURI();
-            var request = new Asked(exchange.getRequestMethod(), uri.getPath(), String.valueOf(uri.getQuery()), headers, exchange.getRequestBody().readAllBytes());
+            var request = new Request(exchange.getRequestMethod(), uri.getPath(), String.valueOf(uri.getQuery()), headers, exchange.getRequestBody().readAllBytes());
             synchronized (this) {
-                asked.add(request);
+                requests.add(request);
             }
-            Answer answer = routes.getOrDefault(request.path(), r -> Answer.error(404, "")).apply(request);
-            exchange.sendResponseHeaders(answer.status(), answer.body().length == 0 ? -1 : answer.body().length);
-            exchange.getResponseBody().write(answer.body());
+            Response response = routes.getOrDefault(request.path(), r -> Response.error(404, "")).apply(request);
+            exchange.sendResponseHeaders(response.status(), response.body().length == 0 ? -1 : response.body().length);
+            exchange.getResponseBody().write(response.body());
         }
     }
 

@@ -35,7 +35,7 @@ class LauncherIT {
     static final List<String> TOOLS = List.of("awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     Path home;
     Path jdk;
@@ -43,10 +43,10 @@ class LauncherIT {
 
     @BeforeEach
     void makeProject() throws IOException {
-        folder = folder.toRealPath();
-        home = folder.resolve("a project");
-        jdk = folder.resolve("jdk-25");
-        path = Files.createDirectories(folder.resolve("path"));
+        directory = directory.toRealPath();
+        home = directory.resolve("a project");
+        jdk = directory.resolve("jdk-25");
+        path = Files.createDirectories(directory.resolve("path"));
         for (String tool : TOOLS) script(path.resolve(tool), "exec " + which(tool) + " \"$@\"");
         // Like readlink on macOS before 12.3, this stub has no -f option.
         script(path.resolve("readlink"), "[ $# = 1 ] && exec " + which("readlink") + " \"$1\"");
@@ -55,7 +55,7 @@ class LauncherIT {
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"25.0.3\"\n");
         Files.createDirectories(home.resolve("bin"));
         // Keep the launcher from reading this machine's system directories.
-        String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library|proc|sys)/", folder + "/none/");
+        String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library|proc|sys)/", directory + "/none/");
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
         for (String module : List.of(SHARD, COORDINATOR, CLI, BENCH)) {
@@ -89,25 +89,25 @@ class LauncherIT {
 
     @ParameterizedTest(name = "lynse {0} {1}")
     @FieldSource("ROLES")
-    void startsTheRightJar(String command, Map<String, String> environment, String module, List<String> given) throws Exception {
-        Files.writeString(folder.resolve("coordinator.ini"), "; role = single\n[server]\nport = 1\nrole = coordinator\n");
-        Files.writeString(folder.resolve("coordinator.json"), "{\"server\": {\"port\": 1, \"role\": \"coordinator\"}}");
-        Files.writeString(folder.resolve("shard.ini"), "# role = coordinator\nrole = single\n");
-        Ran ran = run(home.resolve("bin/lynse"), environment, command.isEmpty() ? List.of() : List.of(command.split(" ")));
-        assertThat(ran.code).as(ran.err).isZero();
-        int jar = ran.out.indexOf("-jar");
-        assertThat(ran.out.get(jar + 1)).isEqualTo(jar(module).toString());
-        assertThat(ran.out.subList(jar + 2, ran.out.size() - 1)).isEqualTo(given);
-        assertThat(ran.out.subList(0, jar)).contains("-Xmx512m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-        assertThat(ran.out.contains("jdk.incubator.vector")).isEqualTo(module.equals(SHARD) || module.equals(BENCH));
+    void startsTheRightJar(String command, Map<String, String> environment, String module, List<String> expectedArguments) throws Exception {
+        Files.writeString(directory.resolve("coordinator.ini"), "; role = single\n[server]\nport = 1\nrole = coordinator\n");
+        Files.writeString(directory.resolve("coordinator.json"), "{\"server\": {\"port\": 1, \"role\": \"coordinator\"}}");
+        Files.writeString(directory.resolve("shard.ini"), "# role = coordinator\nrole = single\n");
+        RunResult result = run(home.resolve("bin/lynse"), environment, command.isEmpty() ? List.of() : List.of(command.split(" ")));
+        assertThat(result.code).as(result.err).isZero();
+        int jar = result.out.indexOf("-jar");
+        assertThat(result.out.get(jar + 1)).isEqualTo(jar(module).toString());
+        assertThat(result.out.subList(jar + 2, result.out.size() - 1)).isEqualTo(expectedArguments);
+        assertThat(result.out.subList(0, jar)).contains("-Xmx512m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+        assertThat(result.out.contains("jdk.incubator.vector")).isEqualTo(module.equals(SHARD) || module.equals(BENCH));
     }
 
     @ParameterizedTest
     @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "UTF-16BE,false"})
     void findsTheRoleInFilesSavedOnWindows(Charset charset, boolean byteOrderMark) throws Exception {
-        String start = byteOrderMark ? "\uFEFF" : "";
-        Files.writeString(folder.resolve("a.ini"), start + "role = coordinator\r\n# Zürich\r\n", charset);
-        Files.writeString(folder.resolve("a.json"), start + "{\r\n\"role\":\r\n\"coordinator\"\r\n}", charset);
+        String startDirectory = byteOrderMark ? "\uFEFF" : "";
+        Files.writeString(directory.resolve("a.ini"), startDirectory + "role = coordinator\r\n# Zürich\r\n", charset);
+        Files.writeString(directory.resolve("a.json"), startDirectory + "{\r\n\"role\":\r\n\"coordinator\"\r\n}", charset);
         assertThat(serve("--config", "a.ini")).contains(jar(COORDINATOR).toString());
         assertThat(serve("--config", "a.json")).contains(jar(COORDINATOR).toString());
     }
@@ -124,14 +124,14 @@ class LauncherIT {
             a.json | {"api_key": "a, role: coordinator"}                             | false
             """)
     void readsTheRoleAsTheServiceDoes(String name, String lines, boolean coordinator) throws Exception {
-        Files.writeString(folder.resolve(name), lines.replace('~', '\n'));
+        Files.writeString(directory.resolve(name), lines.replace('~', '\n'));
         assertThat(serve("--config", name)).contains(jar(coordinator ? COORDINATOR : SHARD).toString());
     }
 
     @ParameterizedTest(name = "{0} MB")
     @CsvSource({"1024,512,2048", "2048,512,2048", "8192,2048,2048", "24576,6144,3072", "524288,30720,65536"})
     void sizesMemoryFromTheMachine(long machineMb, int heapMb, int directMb) throws Exception {
-        machineWith(machineMb);
+        setMachineMemory(machineMb);
         assertThat(serve()).contains("-Xmx" + heapMb + "m", "-XX:MaxDirectMemorySize=" + directMb + "m");
     }
 
@@ -148,7 +148,7 @@ class LauncherIT {
             4:memory:/         | memory/memory.limit_in_bytes   | 9223372036854771712 | 6144
             """)
     void respectsTheCgroupLimit(String cgroup, String limitFile, String limit, int heapMb) throws Exception {
-        machineWith(24_576);
+        setMachineMemory(24_576);
         systemFile("self/cgroup", "9:pids:/\n" + cgroup);
         systemFile("fs/cgroup/" + limitFile, limit);
         assertThat(serve()).contains("-Xmx" + heapMb + "m");
@@ -156,7 +156,7 @@ class LauncherIT {
 
     @Test
     void theDemoAndTheBenchmarkKeepTheMinimumHeap() throws Exception {
-        machineWith(24_576);
+        setMachineMemory(24_576);
         for (String command : List.of("demo", "bench")) {
             assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of(command)).out).contains("-Xmx512m");
         }
@@ -164,8 +164,8 @@ class LauncherIT {
 
     @Test
     void setsNoHeapSizeIfTheUserSetsAPercentage() throws Exception {
-        Ran ran = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-XX:MaxRAMPercentage=40"), List.of("serve"));
-        assertThat(ran.out).contains("-XX:MaxRAMPercentage=40").noneMatch(word -> word.startsWith("-Xmx"));
+        RunResult result = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-XX:MaxRAMPercentage=40"), List.of("serve"));
+        assertThat(result.out).contains("-XX:MaxRAMPercentage=40").noneMatch(word -> word.startsWith("-Xmx"));
     }
 
     @Test
@@ -187,36 +187,36 @@ class LauncherIT {
     }
 
     @Test
-    void becomesTheJvmItself() throws Exception {
-        Ran ran = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
-        assertThat(ran.out.getLast()).isEqualTo("pid " + ran.pid);
+    void replacesItselfWithTheJvm() throws Exception {
+        RunResult result = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
+        assertThat(result.out.getLast()).isEqualTo("pid " + result.pid);
     }
 
     @Test
     void theUsersJvmOptionsComeLastAndWin() throws Exception {
-        Ran ran = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-Xmx2g -Dx=y"), List.of("serve"));
-        assertThat(ran.out).containsSubsequence("-Xmx512m", "-Xmx2g", "-Dx=y", "-jar");
+        RunResult result = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-Xmx2g -Dx=y"), List.of("serve"));
+        assertThat(result.out).containsSubsequence("-Xmx512m", "-Xmx2g", "-Dx=y", "-jar");
     }
 
     @Test
-    void startsWhatWasPreparedOfThisVeryJar() throws Exception {
-        Path archive = start(SHARD).resolve("classes.jsa");
-        Files.createDirectories(start(SHARD));
+    void usesClassArchiveOnlyIfItMatchesTheJar() throws Exception {
+        Path archive = startDirectory(SHARD).resolve("classes.jsa");
+        Files.createDirectories(startDirectory(SHARD));
         Files.writeString(archive, "archive");
         for (int seconds : new int[] {-60, 60}) { // the jar was replaced by a newer version, or by an older one
             Files.setLastModifiedTime(archive, FileTime.fromMillis(Files.getLastModifiedTime(jar(SHARD)).toMillis() + 1000 * seconds));
-            Ran other = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
+            RunResult other = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
             assertThat(other.out).containsSubsequence("-jar", jar(SHARD).toString()).doesNotContain("-XX:SharedArchiveFile=" + archive);
         }
 
         Files.setLastModifiedTime(archive, Files.getLastModifiedTime(jar(SHARD)));
-        Ran prepared = run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--port", "1"));
-        assertThat(prepared.out).containsSubsequence("-XX:SharedArchiveFile=" + archive, "-jar", start(SHARD).resolve("app.jar").toString(), "--port", "1");
+        RunResult prepared = run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--port", "1"));
+        assertThat(prepared.out).containsSubsequence("-XX:SharedArchiveFile=" + archive, "-jar", startDirectory(SHARD).resolve("app.jar").toString(), "--port", "1");
         assertThat(prepared.out.getLast()).as("the launcher is replaced by the JVM").isEqualTo("pid " + prepared.pid);
     }
 
     @Test
-    void preparesByAStartThatSeesNothingOfTheEnvironment() throws Exception {
+    void trainingRunIgnoresTheEnvironment() throws Exception {
         // A fake JDK that creates the same files as the real one.
         script(jdk.resolve("bin/java"), """
                 for word in "$@"; do
@@ -227,20 +227,20 @@ class LauncherIT {
                 done
                 echo "key ${LYNSE_API_KEY:-none}"
                 """);
-        Ran ran = run(home.resolve("bin/lynse"), Map.of("LYNSE_API_KEY", "secret"), List.of("prepare", COORDINATOR));
-        assertThat(ran.code).as(ran.err).isZero();
-        assertThat(Files.getLastModifiedTime(start(COORDINATOR).resolve("classes.jsa"))).isEqualTo(Files.getLastModifiedTime(jar(COORDINATOR)));
-        assertThat(Files.readAllLines(start(COORDINATOR).resolveSibling("start.log")))
-                .containsSubsequence("-jar", start(COORDINATOR).resolve("app.jar").toString(), "--role", "coordinator", "--metadata-wait-secs", "1", "key none");
+        RunResult result = run(home.resolve("bin/lynse"), Map.of("LYNSE_API_KEY", "secret"), List.of("prepare", COORDINATOR));
+        assertThat(result.code).as(result.err).isZero();
+        assertThat(Files.getLastModifiedTime(startDirectory(COORDINATOR).resolve("classes.jsa"))).isEqualTo(Files.getLastModifiedTime(jar(COORDINATOR)));
+        assertThat(Files.readAllLines(startDirectory(COORDINATOR).resolveSibling("start.log")))
+                .containsSubsequence("-jar", startDirectory(COORDINATOR).resolve("app.jar").toString(), "--role", "coordinator", "--metadata-wait-secs", "1", "key none");
 
         run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
-        assertThat(Files.readAllLines(start(SHARD).resolveSibling("start.log")))
-                .containsSubsequence("-cp", start(SHARD).resolve("app.jar").toString(), "io.lynse.shard.app.CdsTrainingRun", "--port", "0", "key none");
+        assertThat(Files.readAllLines(startDirectory(SHARD).resolveSibling("start.log")))
+                .containsSubsequence("-cp", startDirectory(SHARD).resolve("app.jar").toString(), "io.lynse.shard.app.CdsTrainingRun", "--port", "0", "key none");
     }
 
     @Test
-    void saysWhyNothingWasPrepared() throws Exception {
-        Ran none = run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
+    void reportsWhyPrepareFailed() throws Exception {
+        RunResult none = run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
         assertThat(none.code).isEqualTo(1);
         assertThat(none.err).contains("left no class archive", "start.log");
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", "../elsewhere")).err).contains("prepare takes", SHARD, COORDINATOR);
@@ -248,22 +248,22 @@ class LauncherIT {
 
     @Test
     void worksThroughASymbolicLink() throws Exception {
-        Path link = Files.createSymbolicLink(folder.resolve("lynse"), home.resolve("bin/lynse"));
-        Ran ran = run(link, Map.of(), List.of("serve"));
-        assertThat(ran.out).as(ran.err).contains(jar(SHARD).toString());
+        Path link = Files.createSymbolicLink(directory.resolve("lynse"), home.resolve("bin/lynse"));
+        RunResult result = run(link, Map.of(), List.of("serve"));
+        assertThat(result.out).as(result.err).contains(jar(SHARD).toString());
 
         Path relative = Files.createSymbolicLink(path.resolve("lynse"), Path.of("../lynse"));
         assertThat(run(relative, Map.of(), List.of("serve")).out).contains(jar(SHARD).toString());
     }
 
     @Test
-    void findsTheJdkOnThePathAndInTheUsualFolders() throws Exception {
-        Path other = folder.resolve("jdk-17");
+    void findsTheJdkOnThePathAndInStandardDirectories() throws Exception {
+        Path other = directory.resolve("jdk-17");
         script(other.resolve("bin/java"), "echo wrong java");
         Files.writeString(other.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         Files.createSymbolicLink(path.resolve("java"), other.resolve("bin/java"));
-        Path usual = Files.createDirectories(folder.resolve("none/lib/jvm"));
-        Ran none = run(home.resolve("bin/lynse"), Map.of("JAVA_HOME", other.toString()), List.of("serve"));
+        Path usual = Files.createDirectories(directory.resolve("none/lib/jvm"));
+        RunResult none = run(home.resolve("bin/lynse"), Map.of("JAVA_HOME", other.toString()), List.of("serve"));
         assertThat(none.code).isEqualTo(1);
         assertThat(none.err).contains("no JDK 25 found", "Install one", "temurin-25-jdk", "JAVA_HOME");
         assertThat(none.out).isEmpty();
@@ -278,18 +278,18 @@ class LauncherIT {
     }
 
     @Test
-    void saysHowToBuildWhatIsNotBuilt() throws Exception {
+    void explainsHowToBuildAMissingJar() throws Exception {
         Files.delete(jar(SHARD));
-        Ran ran = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
-        assertThat(ran.code).isEqualTo(1);
-        assertThat(ran.err).contains(SHARD + "-app.jar is not built yet", "mvn -q -DskipTests package");
+        RunResult result = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
+        assertThat(result.code).isEqualTo(1);
+        assertThat(result.err).contains(SHARD + "-app.jar is not built yet", "mvn -q -DskipTests package");
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--role", "coordinator")).code).isZero();
     }
 
     @Test
     void demoBuildsOnlyWhatIsMissingOrOlderThanASource() throws Exception {
         script(path.resolve("mvn"), "echo built by $JAVA25_HOME; echo jar > '" + jar(SHARD) + "'");
-        Ran fresh = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
+        RunResult fresh = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(fresh.err).isEmpty();
         assertThat(fresh.out).contains("demo");
 
@@ -297,14 +297,14 @@ class LauncherIT {
         Files.createDirectories(source.getParent());
         Files.writeString(source, "class B {}");
         Files.setLastModifiedTime(source, FileTime.fromMillis(System.currentTimeMillis() + 120_000));
-        Ran stale = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
+        RunResult stale = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(stale.err).isEqualTo("built by " + jdk + "\n");
         assertThat(stale.out).contains("demo").anyMatch(line -> line.startsWith("Building the jars"));
         Files.delete(source);
 
         Files.delete(jar(SHARD));
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).err).as("serve never builds").contains("not built yet");
-        Ran missing = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
+        RunResult missing = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(missing.err).startsWith("built");
         assertThat(missing.out).contains("demo");
     }
@@ -315,63 +315,63 @@ class LauncherIT {
         Files.delete(jar(BENCH));
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("demo")).err).isEmpty();
 
-        Ran bench = run(home.resolve("bin/lynse"), Map.of(), List.of("bench", "engine"));
+        RunResult bench = run(home.resolve("bin/lynse"), Map.of(), List.of("bench", "engine"));
         assertThat(bench.err).contains("Building the jars", "," + BENCH + " -am package");
         assertThat(bench.out).contains(jar(BENCH).toString(), "jdk.incubator.vector").noneMatch(line -> line.startsWith("Building"));
     }
 
     @Test
-    void demoSaysWhatAFailedOrImpossibleBuildNeeds() throws Exception {
+    void demoReportsMissingMavenAndBuildFailures() throws Exception {
         Files.delete(jar(SHARD));
-        Ran without = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
+        RunResult without = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(without.code).isEqualTo(1);
         assertThat(without.err).contains("install Maven 3.8 or newer");
         script(path.resolve("mvn"), "echo compile error >&2; exit 1");
-        Ran failed = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
+        RunResult failed = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(failed.code).isEqualTo(1);
         assertThat(failed.err).contains("compile error", "the build failed");
     }
 
     /** Returns the JVM's arguments. */
     private List<String> serve(String... flags) throws IOException, InterruptedException {
-        Ran ran = run(home.resolve("bin/lynse"), Map.of(), Stream.concat(Stream.of("serve"), Stream.of(flags)).toList());
-        assertThat(ran.err).isEmpty();
-        return ran.out;
+        RunResult result = run(home.resolve("bin/lynse"), Map.of(), Stream.concat(Stream.of("serve"), Stream.of(flags)).toList());
+        assertThat(result.err).isEmpty();
+        return result.out;
     }
 
-    private void machineWith(long memoryMb) throws IOException {
+    private void setMachineMemory(long memoryMb) throws IOException {
         systemFile("meminfo", "MemTotal:       " + memoryMb * 1024 + " kB\nMemFree:        1 kB");
     }
 
     /** Writes a file that the launcher under test reads in place of one in /proc or /sys. */
     private void systemFile(String name, String text) throws IOException {
-        Path file = folder.resolve("none").resolve(name);
+        Path file = directory.resolve("none").resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text + "\n");
     }
 
-    record Ran(int code, long pid, List<String> out, String err) {}
+    record RunResult(int code, long pid, List<String> out, String err) {}
 
-    private Ran run(Path launcher, Map<String, String> environment, List<String> arguments) throws IOException, InterruptedException {
+    private RunResult run(Path launcher, Map<String, String> environment, List<String> arguments) throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(launcher.toString());
         command.addAll(arguments);
-        Path out = folder.resolve("out.txt");
-        Path err = folder.resolve("err.txt");
-        var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectOutput(out.toFile()).redirectError(err.toFile());
+        Path out = directory.resolve("out.txt");
+        Path err = directory.resolve("err.txt");
+        var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().clear();
-        builder.environment().putAll(Map.of("PATH", path.toString(), "HOME", folder.resolve("none").toString(), "JAVA_HOME", jdk.toString()));
+        builder.environment().putAll(Map.of("PATH", path.toString(), "HOME", directory.resolve("none").toString(), "JAVA_HOME", jdk.toString()));
         builder.environment().putAll(environment);
         Process process = builder.start();
         int code = process.waitFor();
-        return new Ran(code, process.pid(), Files.readAllLines(out, StandardCharsets.UTF_8), Files.readString(err));
+        return new RunResult(code, process.pid(), Files.readAllLines(out, StandardCharsets.UTF_8), Files.readString(err));
     }
 
     private Path jar(String module) {
         return home.resolve(module + "/target/" + module + "-app.jar");
     }
 
-    private Path start(String module) {
+    private Path startDirectory(String module) {
         return home.resolve(module + "/target/start");
     }
 
@@ -382,7 +382,7 @@ class LauncherIT {
     }
 
     private static Path which(String tool) {
-        return Stream.of("/usr/bin", "/bin").map(folder -> Path.of(folder, tool)).filter(Files::isExecutable).findFirst()
+        return Stream.of("/usr/bin", "/bin").map(directory -> Path.of(directory, tool)).filter(Files::isExecutable).findFirst()
                 .orElseThrow(() -> new IllegalStateException(tool + " is not installed"));
     }
 }

@@ -35,7 +35,7 @@ final class Borders {
         borders.addAll(purity());
         borders.addAll(wire());
         borders.addAll(features());
-        borders.addAll(habits());
+        borders.addAll(conventions());
         return List.copyOf(borders);
     }
 
@@ -55,34 +55,34 @@ final class Borders {
     }
 
     private Border module(String module, String offender) {
-        ArchRule rule = classes().that().resideInAPackage(layout.below(module)).should(Conditions.seeOnlyModules(layout, Layout.maySee(module)));
+        ArchRule rule = classes().that().resideInAPackage(layout.packagesUnder(module)).should(Conditions.dependOnlyOnModules(layout, Layout.allowedDependencies(module)));
         return new Border(module + " depends only on the modules below it", rule, offender);
     }
 
     private List<Border> libraries() {
         return List.of(
-                new Border("storage does not use Spring", neither("storage", SPRING), "StorageWithSpring"),
-                new Border("storage does not use gRPC", neither("storage", GRPC), "StorageWithGrpc"),
+                new Border("storage does not use Spring", mustNotUse("storage", SPRING), "StorageWithSpring"),
+                new Border("storage does not use gRPC", mustNotUse("storage", GRPC), "StorageWithGrpc"),
                 new Border("storage does not use vectors, indexes or queries",
-                        noClasses().that().resideInAPackage(layout.below("storage")).should().dependOnClassesThat(
+                        noClasses().that().resideInAPackage(layout.packagesUnder("storage")).should().dependOnClassesThat(
                                 nameMatching(".*\\.model\\.(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
                         "StorageWithVectors"),
-                new Border("the engine does not use Spring", neither("engine", SPRING), "EngineWithSpring"),
-                new Border("the engine does not use gRPC", neither("engine", GRPC), "EngineWithGrpc"),
-                new Border("the engine does not use HTTP", neither("engine", HTTP), "EngineWithHttp"),
-                new Border("the model does not use Spring", neither("model", SPRING), "WordWithSpring"),
+                new Border("the engine does not use Spring", mustNotUse("engine", SPRING), "EngineWithSpring"),
+                new Border("the engine does not use gRPC", mustNotUse("engine", GRPC), "EngineWithGrpc"),
+                new Border("the engine does not use HTTP", mustNotUse("engine", HTTP), "EngineWithHttp"),
+                new Border("the model does not use Spring", mustNotUse("model", SPRING), "WordWithSpring"),
                 new Border("the model does no network or file I/O",
-                        neither("model", "java.net..", "java.nio.file..", "java.nio.channels..", "io.grpc.."), "WordWithFile"),
-                new Border("only the app, http and grpc packages of a service use Spring", onlyEdgesKnowSpring(), "FeatureWithSpring"),
+                        mustNotUse("model", "java.net..", "java.nio.file..", "java.nio.channels..", "io.grpc.."), "WordWithFile"),
+                new Border("only the app, http and grpc packages of a service use Spring", onlyEdgesUseSpring(), "FeatureWithSpring"),
                 new Border("only the engine uses Lucene", onlyIn("org.apache.lucene..", "engine", "bench.baseline"), "ShardWithLucene"),
                 new Border("only the metadata module uses the bucket hash library", onlyIn("org.bouncycastle..", "metadata"), "CoordinatorWithBouncyCastle"),
                 new Border("only the metadata owners use Raft", onlyIn("org.apache.ratis..", "shard.owner"), "CoordinatorWithRaft"),
                 new Border("only the prober and the application wiring use circuit breakers",
                         onlyIn("io.github.resilience4j..", "coordinator.health", "coordinator.app"), "WriteWithBreaker"),
                 new Border("the CLI uses only the JDK for HTTP",
-                        classes().that().resideInAPackage(layout.below("cli")).should().onlyDependOnClassesThat(resideInAnyPackage(
+                        classes().that().resideInAPackage(layout.packagesUnder("cli")).should().onlyDependOnClassesThat(resideInAnyPackage(
                                 "java..", "jdk.incubator.vector..", "picocli..", "tools.jackson..", "com.fasterxml.jackson.annotation..",
-                                "org.jspecify..", layout.below("cli"), layout.below("model"), layout.below("error"), layout.below("wire"))),
+                                "org.jspecify..", layout.packagesUnder("cli"), layout.packagesUnder("model"), layout.packagesUnder("error"), layout.packagesUnder("wire"))),
                         "CommandWithGrpc"));
     }
 
@@ -90,13 +90,13 @@ final class Borders {
     private List<Border> purity() {
         return List.of(
                 new Border("metadata is pure: records, collections and one hash",
-                        classes().that().resideInAPackage(layout.below("metadata")).should().onlyDependOnClassesThat(
+                        classes().that().resideInAPackage(layout.packagesUnder("metadata")).should().onlyDependOnClassesThat(
                                 resideInAnyPackage("java.lang..", "java.util", "java.util.function", "java.util.stream", "java.nio", "java.nio.charset",
                                         "java.math", "java.time", "com.google.protobuf..", "org.bouncycastle.crypto..", "org.bouncycastle.util..",
-                                        "org.jspecify..", layout.below("metadata"), layout.below("model"), layout.below("error"), layout.below("wire"))),
+                                        "org.jspecify..", layout.packagesUnder("metadata"), layout.packagesUnder("model"), layout.packagesUnder("error"), layout.packagesUnder("wire"))),
                         "MetadataWithFile"),
                 new Border("metadata reads no clock",
-                        noClasses().that().resideInAPackage(layout.below("metadata"))
+                        noClasses().that().resideInAPackage(layout.packagesUnder("metadata"))
                                 .should().callMethod(System.class, "currentTimeMillis")
                                 .orShould().callMethod(System.class, "nanoTime")
                                 .orShould().callMethod(Instant.class, "now")
@@ -104,7 +104,7 @@ final class Borders {
                                 .orShould().dependOnClassesThat().areAssignableTo(Thread.class),
                         "MetadataWithClock"),
                 new Border("metadata draws no random numbers",
-                        noClasses().that().resideInAPackage(layout.below("metadata"))
+                        noClasses().that().resideInAPackage(layout.packagesUnder("metadata"))
                                 .should().dependOnClassesThat().areAssignableTo(java.util.random.RandomGenerator.class)
                                 .orShould().callMethod(Math.class, "random")
                                 .orShould().callMethod(UUID.class, "randomUUID"),
@@ -114,20 +114,20 @@ final class Borders {
     /** Generated protobuf messages are confined to the wire mapping, the log's readers and writers, and the calls between nodes. The public HTTP API and the CLI use only records and JSON. */
     private List<Border> wire() {
         return List.of(
-                new Border("the model does not use protobuf messages", knowsNoMessage("model"), "WordWithMessage"),
-                new Border("the public HTTP API does not use protobuf messages", knowsNoMessage("http"), "RouteWithMessage"),
-                new Border("the CLI does not use protobuf messages", knowsNoMessage("cli"), "CommandWithMessage"),
+                new Border("the model does not use protobuf messages", usesNoProtobuf("model"), "WordWithMessage"),
+                new Border("the public HTTP API does not use protobuf messages", usesNoProtobuf("http"), "RouteWithMessage"),
+                new Border("the CLI does not use protobuf messages", usesNoProtobuf("cli"), "CommandWithMessage"),
                 new Border("in the coordinator, only the shard client uses protobuf messages",
-                        noClasses().that().resideInAPackage(layout.below("coordinator")).and().resideOutsideOfPackage(layout.below("coordinator.shardclient"))
-                                .should().dependOnClassesThat().resideInAPackage(layout.below("wire.v1")), "CoordinatorWithMessage"),
+                        noClasses().that().resideInAPackage(layout.packagesUnder("coordinator")).and().resideOutsideOfPackage(layout.packagesUnder("coordinator.shardclient"))
+                                .should().dependOnClassesThat().resideInAPackage(layout.packagesUnder("wire.v1")), "CoordinatorWithMessage"),
                 new Border("channels, stubs and servers stay at the edges of a service",
-                        noClasses().that().resideInAnyPackage(layout.below("shard"), layout.below("coordinator"))
+                        noClasses().that().resideInAnyPackage(layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
                                 .and().resideOutsideOfPackages("..shard.grpc..", "..shard.owner..", "..coordinator.shardclient..", "..app..")
                                 .should().dependOnClassesThat().resideInAnyPackage(GRPC), "FeatureWithGrpc"));
     }
 
-    private ArchRule knowsNoMessage(String module) {
-        return neither(module, layout.below("wire.v1"));
+    private ArchRule usesNoProtobuf(String module) {
+        return mustNotUse(module, layout.packagesUnder("wire.v1"));
     }
 
     private List<Border> features() {
@@ -139,7 +139,7 @@ final class Borders {
                 acyclic("shard", "Round"),
                 acyclic("coordinator", "Orbit"),
                 new Border("a feature does not use the internals of another feature",
-                        classes().that().resideInAPackage(layout.root() + "..").should(Conditions.leaveInternalsAlone(layout)), "PriesIntoRaft"),
+                        classes().that().resideInAPackage(layout.root() + "..").should(Conditions.notUseOtherFeaturesInternals(layout)), "PriesIntoRaft"),
                 new Border("engine features do not depend on the Engine facade",
                         noClasses().that().resideInAPackage(layout.root() + ".engine.*..")
                                 .should().dependOnClassesThat(nameMatching(".*\\.engine\\.Engine")), "FeatureCallsFront"));
@@ -147,9 +147,9 @@ final class Borders {
 
     private ArchRule replicationAvoidsEngine() {
         return noClasses().that()
-                .resideInAnyPackage(layout.below("shard.replication"), layout.below("shard.replica"), layout.below("shard.snapshot"))
+                .resideInAnyPackage(layout.packagesUnder("shard.replication"), layout.packagesUnder("shard.replica"), layout.packagesUnder("shard.snapshot"))
                 .or(nameMatching(".*\\.shard\\.grpc\\.(ReplicationService|PeerCalls|FilesService|FileCalls)(\\$.*)?"))
-                .should().dependOnClassesThat().resideInAPackage(layout.below("engine"));
+                .should().dependOnClassesThat().resideInAPackage(layout.packagesUnder("engine"));
     }
 
     private Border acyclic(String module, String offender) {
@@ -157,34 +157,34 @@ final class Borders {
                 slices().matching(layout.root() + "." + module + ".(*)..").should().beFreeOfCycles(), offender);
     }
 
-    private List<Border> habits() {
-        String ours = layout.root() + "..";
+    private List<Border> conventions() {
+        String allPackages = layout.root() + "..";
         return List.of(
                 new Border("every package has a package-info and is @NullMarked",
-                        classes().that().resideInAPackage(ours).and().resideOutsideOfPackage(layout.below("wire.v1"))
-                                .should(Conditions.lieInNullMarkedPackage()), "NoPackageInfo"),
+                        classes().that().resideInAPackage(allPackages).and().resideOutsideOfPackage(layout.packagesUnder("wire.v1"))
+                                .should(Conditions.beInNullMarkedPackage()), "NoPackageInfo"),
                 new Border("no class is named Util, Helper or Manager",
-                        noClasses().that().resideInAPackage(ours)
+                        noClasses().that().resideInAPackage(allPackages)
                                 .should().haveSimpleNameEndingWith("Utils").orShould().haveSimpleNameEndingWith("Util")
                                 .orShould().haveSimpleNameEndingWith("Helper").orShould().haveSimpleNameEndingWith("Helpers")
                                 .orShould().haveSimpleNameEndingWith("Manager"), "RowHelper"),
                 new Border("no package is named util, helper, common or misc",
-                        noClasses().that().resideInAPackage(ours)
+                        noClasses().that().resideInAPackage(allPackages)
                                 .should().resideInAnyPackage("..util..", "..utils..", "..helper..", "..helpers..", "..common..", "..misc.."), "Leftover"));
     }
 
-    private ArchRule neither(String module, String... packages) {
-        return noClasses().that().resideInAPackage(layout.below(module)).should().dependOnClassesThat().resideInAnyPackage(packages);
+    private ArchRule mustNotUse(String module, String... packages) {
+        return noClasses().that().resideInAPackage(layout.packagesUnder(module)).should().dependOnClassesThat().resideInAnyPackage(packages);
     }
 
-    private ArchRule onlyEdgesKnowSpring() {
-        return noClasses().that().resideInAnyPackage(layout.below("shard"), layout.below("coordinator"))
+    private ArchRule onlyEdgesUseSpring() {
+        return noClasses().that().resideInAnyPackage(layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
                 .and().resideOutsideOfPackages("..app..", "..http..", "..grpc..")
                 .should().dependOnClassesThat().resideInAnyPackage(SPRING);
     }
 
-    private ArchRule onlyIn(String library, String... homes) {
-        String[] packages = List.of(homes).stream().map(layout::below).toArray(String[]::new);
+    private ArchRule onlyIn(String library, String... allowedPackages) {
+        String[] packages = List.of(allowedPackages).stream().map(layout::packagesUnder).toArray(String[]::new);
         return noClasses().that().resideInAPackage(layout.root() + "..").and().resideOutsideOfPackages(packages)
                 .should().dependOnClassesThat().resideInAPackage(library);
     }

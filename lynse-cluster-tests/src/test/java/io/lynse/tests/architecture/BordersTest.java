@@ -30,13 +30,13 @@ class BordersTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("productBorders")
-    void holds(Border border) {
+    void productionCodeFollowsRule(Border border) {
         border.rule().check(PRODUCT);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("exampleBorders")
-    void bites(Border border) {
+    void ruleDetectsItsSampleViolation(Border border) {
         EvaluationResult result = border.rule().evaluate(BAD_EXAMPLES);
 
         assertThat(result.getFailureReport().getDetails()).anySatisfy(detail -> assertThat(detail).contains(border.offender()));

@@ -16,7 +16,7 @@ final class Conditions {
 
     private Conditions() {}
 
-    static ArchCondition<JavaClass> seeOnlyModules(Layout layout, Set<String> allowed) {
+    static ArchCondition<JavaClass> dependOnlyOnModules(Layout layout, Set<String> allowed) {
         return noDependency("depend only on " + allowed + " among our other modules", dependency -> {
             Optional<String> from = layout.module(dependency.getOriginClass());
             Optional<String> to = layout.module(dependency.getTargetClass());
@@ -25,7 +25,7 @@ final class Conditions {
     }
 
     /** The {@code app} package is exempt, because it constructs the objects of every feature. */
-    static ArchCondition<JavaClass> leaveInternalsAlone(Layout layout) {
+    static ArchCondition<JavaClass> notUseOtherFeaturesInternals(Layout layout) {
         return noDependency("not use another feature's internal packages", dependency -> {
             JavaClass from = dependency.getOriginClass();
             JavaClass to = dependency.getTargetClass();
@@ -37,12 +37,12 @@ final class Conditions {
         });
     }
 
-    static ArchCondition<JavaClass> lieInNullMarkedPackage() {
+    static ArchCondition<JavaClass> beInNullMarkedPackage() {
         return new ArchCondition<>("be in a @NullMarked package") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
-                JavaPackage home = type.getPackage();
-                boolean marked = home.isAnnotatedWith(NullMarked.class);
+                JavaPackage javaPackage = type.getPackage();
+                boolean marked = javaPackage.isAnnotatedWith(NullMarked.class);
                 events.add(new SimpleConditionEvent(type, marked, type.getName() + " is in a package that is not @NullMarked"));
             }
         };

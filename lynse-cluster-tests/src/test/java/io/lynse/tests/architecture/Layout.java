@@ -17,7 +17,7 @@ record Layout(String root) {
     private static final Set<String> SHARED = Set.of("engine.index.kernels", "engine.index.hnsw");
 
     /** The modules that each module may depend on, in addition to itself and the {@link #PROTO} packages. */
-    private static final Map<String, Set<String>> MAY_SEE = Map.ofEntries(
+    private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
             Map.entry("model", Set.of()),
             Map.entry("error", Set.of()),
             Map.entry("wire", Set.of()),
@@ -31,8 +31,8 @@ record Layout(String root) {
             Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
             Map.entry("cli", Set.of()));
 
-    static Set<String> maySee(String module) {
-        return Objects.requireNonNull(MAY_SEE.get(module), module);
+    static Set<String> allowedDependencies(String module) {
+        return Objects.requireNonNull(ALLOWED_DEPENDENCIES.get(module), module);
     }
 
     /** Returns {@code engine} for {@code root.engine.log.LogEntry}, or empty for a class outside the root. */
@@ -59,7 +59,7 @@ record Layout(String root) {
      *
      * @param path a package name relative to the root, such as {@code engine.log}
      */
-    String below(String path) {
+    String packagesUnder(String path) {
         return root + "." + path + "..";
     }
 

@@ -77,8 +77,8 @@ class TiersTest {
     private static List<Path> testSources() throws IOException {
         var sources = new ArrayList<Path>();
         try (Stream<Path> modules = Files.list(Repository.root())) {
-            for (Path folder : modules.map(module -> module.resolve("src/test")).filter(Files::isDirectory).toList()) {
-                try (Stream<Path> files = Files.walk(folder)) {
+            for (Path directory : modules.map(module -> module.resolve("src/test")).filter(Files::isDirectory).toList()) {
+                try (Stream<Path> files = Files.walk(directory)) {
                     files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
                 }
             }

@@ -44,12 +44,12 @@ class ChartIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Variables that the chart sets itself, or that have no use in a pod. */
-    private static final Set<String> DECIDED = Set.of("LYNSE_ROLE", "LYNSE_HOST", "LYNSE_PORT", "PORT", "LYNSE_DATA_DIR", "LYNSE_ROOT", "LYNSE_API_KEY", "LYNSE_SERVER_WORKERS",
+    private static final Set<String> SET_BY_CHART = Set.of("LYNSE_ROLE", "LYNSE_HOST", "LYNSE_PORT", "PORT", "LYNSE_DATA_DIR", "LYNSE_ROOT", "LYNSE_API_KEY", "LYNSE_SERVER_WORKERS",
             "LYNSE_ACCEPTED_API_KEYS", "LYNSE_ACCEPTED_SHARD_API_KEYS", "LYNSE_DISABLE_INTERNAL_RPC", "LYNSE_CLUSTER_CONFIG", "LYNSE_CLUSTER_STATE", "LYNSE_SHARD_API_KEY", "LYNSE_COORDINATOR_URI", "LYNSE_COORDINATOR_ID",
             "LYNSE_TLS_CERTIFICATE", "LYNSE_TLS_PRIVATE_KEY", "LYNSE_TLS_AUTHORITY");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     static Stream<Arguments> renderings() {
         return Helm.installed().stream().flatMap(helm -> Helm.valuesFiles().stream().map(values -> Arguments.of(helm, values)));
@@ -67,7 +67,7 @@ class ChartIT {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("renderings")
-    void everyManifestIsWhatKubernetesKnows(Helm helm, Path values) throws IOException {
+    void everyManifestMatchesKubernetesSchema(Helm helm, Path values) throws IOException {
         for (JsonNode manifest : helm.render(values).all()) {
             assertThatCode(() -> StrictKubernetes.check(manifest)).as("%s %s", manifest.at("/kind"), Manifests.name(manifest)).doesNotThrowAnyException();
             assertThat(manifest.at("/metadata/namespace").asText()).as(Manifests.name(manifest)).isEqualTo("space");
@@ -89,15 +89,15 @@ class ChartIT {
         for (JsonNode workload : chart.workloads()) {
             assertThat(Manifests.matches(workload.at("/spec/selector/matchLabels"), workload.at("/spec/template"))).as(Manifests.name(workload)).isTrue();
             assertThat(chart.selected(workload.at("/spec/selector/matchLabels"))).as("only the pods of %s are selected", Manifests.name(workload)).hasSize(1);
-            for (JsonNode place : workload.findValues("labelSelector")) {
-                assertThat(Manifests.matches(place.at("/matchLabels"), workload.at("/spec/template"))).as("anti-affinity selector of %s", Manifests.name(workload)).isTrue();
+            for (JsonNode selector : workload.findValues("labelSelector")) {
+                assertThat(Manifests.matches(selector.at("/matchLabels"), workload.at("/spec/template"))).as("anti-affinity selector of %s", Manifests.name(workload)).isTrue();
             }
         }
-        Stream.of("PodDisruptionBudget", "NetworkPolicy").flatMap(chart::of).forEach(object ->
+        Stream.of("PodDisruptionBudget", "NetworkPolicy").flatMap(chart::ofKind).forEach(object ->
                 assertThat(chart.selected(object.at(object.at("/kind").asText().equals("NetworkPolicy") ? "/spec/podSelector/matchLabels" : "/spec/selector/matchLabels")))
                         .as(Manifests.name(object)).isNotEmpty());
         for (JsonNode pod : chart.pods()) {
-            assertThat(chart.of("PodDisruptionBudget").filter(budget -> Manifests.matches(budget.at("/spec/selector/matchLabels"), pod)).count())
+            assertThat(chart.ofKind("PodDisruptionBudget").filter(budget -> Manifests.matches(budget.at("/spec/selector/matchLabels"), pod)).count())
                     .as("disruption budgets per pod: a pod with two can never be evicted").isLessThan(2);
         }
     }
@@ -106,14 +106,14 @@ class ChartIT {
     @MethodSource("values")
     void servicesReachPortsOfTheirPods(Path values) throws IOException {
         Manifests chart = render(values);
-        assertThat(chart.of("Service")).hasSize(2).allSatisfy(service -> {
+        assertThat(chart.ofKind("Service")).hasSize(2).allSatisfy(service -> {
             List<JsonNode> pods = chart.selected(service.at("/spec/selector"));
             assertThat(pods).as(Manifests.name(service)).isNotEmpty();
             service.at("/spec/ports").forEach(port -> assertThat(pods).allSatisfy(pod -> assertThat(port(pod, port.at("/targetPort").asText())).isPositive()));
         });
-        chart.of("Ingress").forEach(ingress -> ingress.findValues("service").forEach(backend -> assertThat(
+        chart.ofKind("Ingress").forEach(ingress -> ingress.findValues("service").forEach(backend -> assertThat(
                 chart.named("Service", backend.at("/name").asText()).at("/spec/ports").findValuesAsText("name")).contains(backend.at("/port/name").asText())));
-        chart.of("ServiceMonitor").forEach(monitor -> assertThat(chart.of("Service")
+        chart.ofKind("ServiceMonitor").forEach(monitor -> assertThat(chart.ofKind("Service")
                 .filter(service -> Manifests.matches(monitor.at("/spec/selector/matchLabels"), service))
                 .flatMap(service -> service.at("/spec/ports").findValuesAsText("name").stream()))
                 .as(Manifests.name(monitor)).containsAll(monitor.at("/spec/endpoints").findValuesAsText("port")));
@@ -121,7 +121,7 @@ class ChartIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("values")
-    void whatAPodNamesIsThere(Path values) throws IOException {
+    void everyResourceThatPodsReferenceExists(Path values) throws IOException {
         Manifests chart = render(values);
         for (JsonNode pod : chart.pods()) {
             String account = pod.at("/spec/serviceAccountName").asText();
@@ -147,7 +147,7 @@ class ChartIT {
                 assertThat(container.at("/volumeMounts").findValuesAsText("mountPath")).as("writable mounts on the read-only root file system").contains("/data", "/tmp");
             });
         }
-        chart.of("StatefulSet").forEach(set -> {
+        chart.ofKind("StatefulSet").forEach(set -> {
             JsonNode service = chart.named("Service", set.at("/spec/serviceName").asText()).at("/spec");
             assertThat(service.at("/clusterIP").asText()).isEqualTo("None");
             assertThat(service.at("/publishNotReadyAddresses").asBoolean()).as("members must resolve each other before they are ready").isTrue();
@@ -156,7 +156,7 @@ class ChartIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("values")
-    void probesAskForRealPathsOfThePodAlone(Path values) throws Exception {
+    void probesUseExistingPodLocalEndpoints(Path values) throws Exception {
         Set<String> open = openPaths();
         for (JsonNode workload : render(values).workloads()) {
             Manifests.containers(workload.at("/spec/template")).forEach(container -> {
@@ -185,7 +185,7 @@ class ChartIT {
 
     /** {@code settings} must accept every variable that the services read, except those that the chart sets. */
     @Test
-    void theSchemaLetsThroughTheSettingsThatAreThere() throws IOException {
+    void schemaAcceptsAllServiceSettings() throws IOException {
         JsonNode schema = JSON.readTree(Files.readString(Helm.CHART.resolve("values.schema.json"))).at("/properties");
         Set<String> both = fields(schema.at("/settings/properties"));
         Set<String> shard = fields(schema.at("/shard/properties/settings/properties"));
@@ -194,7 +194,7 @@ class ChartIT {
         assertThat(coordinator).containsAll(both).isSubsetOf(ProductSettings.ofCoordinators());
         assertThat(Stream.concat(shard.stream(), coordinator.stream()))
                 .as("add a new flag to values.schema.json or to SET_BY_CHART")
-                .containsAll(ProductSettings.ofFlags().stream().filter(name -> !DECIDED.contains(name)).toList());
+                .containsAll(ProductSettings.ofFlags().stream().filter(name -> !SET_BY_CHART.contains(name)).toList());
     }
 
     @Test
@@ -208,28 +208,28 @@ class ChartIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("values")
-    void theClusterIsMadeOfThePods(Path values) throws IOException {
+    void clusterConfigListsExactlyTheShardPods(Path values) throws IOException {
         Manifests chart = render(values);
         ClusterConfig cluster = cluster(chart);
         var pods = new ArrayList<NodeAddress>();
-        chart.of("StatefulSet").forEach(set -> IntStream.range(0, set.at("/spec/replicas").asInt()).forEach(ordinal -> pods.add(new NodeAddress(
+        chart.ofKind("StatefulSet").forEach(set -> IntStream.range(0, set.at("/spec/replicas").asInt()).forEach(ordinal -> pods.add(new NodeAddress(
                 Manifests.name(set) + "-" + ordinal + "." + set.at("/spec/serviceName").asText() + ".space.svc.cluster.local", port(set.at("/spec/template"), "http")))));
         assertThat(cluster.nodes()).containsExactlyInAnyOrderElementsOf(pods);
         assertThat(pods).containsAll(cluster.owners());
         assertThat(cluster.owners()).hasSize(pods.size() < 3 ? 1 : 3);
-        chart.of("StatefulSet").forEach(set -> assertThat(port(set.at("/spec/template"), "grpc")).isEqualTo(GrpcPort.of(port(set.at("/spec/template"), "http"))));
+        chart.ofKind("StatefulSet").forEach(set -> assertThat(port(set.at("/spec/template"), "grpc")).isEqualTo(GrpcPort.of(port(set.at("/spec/template"), "http"))));
     }
 
     /** The upgrade hook adds the listed pods to the cluster and removes all others. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("values")
-    void anUpgradeTellsTheClusterOfEachPod(Path values) throws IOException {
+    void upgradeHookRegistersEveryPod(Path values) throws IOException {
         Manifests chart = render(values);
         ClusterConfig cluster = cluster(chart);
-        JsonNode teller = chart.of("Pod").filter(pod -> Manifests.name(pod).endsWith("-members")).findFirst().orElseThrow();
-        List<List<String>> told = teller.at("/spec/containers/0/command/2").asText().lines().filter(line -> line.startsWith("settle ")).map(line -> List.of(line.split(" "))).toList();
-        assertThat(told).extracting(words -> words.get(1)).containsExactlyElementsOf(cluster.groups().stream().map(ClusterConfig.Group::name).toList());
-        assertThat(told.stream().flatMap(words -> words.stream().skip(2)).map(NodeAddress::parse)).containsExactlyInAnyOrderElementsOf(cluster.nodes());
+        JsonNode hook = chart.ofKind("Pod").filter(pod -> Manifests.name(pod).endsWith("-members")).findFirst().orElseThrow();
+        List<List<String>> commands = hook.at("/spec/containers/0/command/2").asText().lines().filter(line -> line.startsWith("settle ")).map(line -> List.of(line.split(" "))).toList();
+        assertThat(commands).extracting(words -> words.get(1)).containsExactlyElementsOf(cluster.groups().stream().map(ClusterConfig.Group::name).toList());
+        assertThat(commands.stream().flatMap(words -> words.stream().skip(2)).map(NodeAddress::parse)).containsExactlyInAnyOrderElementsOf(cluster.nodes());
     }
 
     /** Removing an entry from stringData does not remove it from the stored Secret, so the key would stay valid. */
@@ -256,7 +256,7 @@ class ChartIT {
         environment.put("POD_IP", podIp);
         environment.replaceAll((_, value) -> value.replace("$(POD_IP)", podIp)); // as the kubelet does
         String java = "echo \"$LYNSE_COORDINATOR_URI\"; printf '%s\\n' java \"$@\"";
-        List<String> printed = ContainerScript.run(container, environment, Map.of("java", java), folder);
+        List<String> printed = ContainerScript.run(container, environment, Map.of("java", java), directory);
         assertThat(printed.getFirst()).isEqualTo(uri);
         assertThat(printed.subList(1, printed.size())).isEqualTo(imageEntrypoint());
     }
@@ -276,7 +276,7 @@ class ChartIT {
         Path defaults = Helm.CHART.resolve("ci/defaults.yaml");
         Manifests before = render(defaults);
         Manifests after = render(defaults, "--set-json", "groups=[{\"name\":\"sg0\",\"replicas\":2},{\"name\":\"sg1\",\"replicas\":1},{\"name\":\"sg2\",\"replicas\":1}]", "--set", "coordinator.replicas=5");
-        before.of("StatefulSet").forEach(set -> {
+        before.ofKind("StatefulSet").forEach(set -> {
             JsonNode later = after.named("StatefulSet", Manifests.name(set));
             for (String fixed : List.of("serviceName", "selector", "volumeClaimTemplates", "podManagementPolicy", "template")) {
                 assertThat(later.at("/spec/" + fixed)).as(fixed).isEqualTo(set.at("/spec/" + fixed));
@@ -301,41 +301,41 @@ class ChartIT {
             cluster.metadataOwners={sg0-0,sg1-0}                  | an odd number
             cluster.metadataOwners={sg0-7}                        | there is no node sg0-7
             """)
-    void valuesThatCannotBeAreRefused(String set, String named) throws IOException {
+    void rejectsInvalidValues(String set, String expectedMessage) throws IOException {
         for (Helm helm : Helm.installed()) {
-            Helm.Result refused = helm.template(Helm.CHART.resolve("ci/defaults.yaml"), "--set", set);
-            assertThat(refused.ok()).as(refused.text()).isFalse();
-            assertThat(refused.text()).contains(named);
+            Helm.Result rejected = helm.template(Helm.CHART.resolve("ci/defaults.yaml"), "--set", set);
+            assertThat(rejected.ok()).as(rejected.text()).isFalse();
+            assertThat(rejected.text()).contains(expectedMessage);
         }
     }
 
     /** Tests the validator itself, with a misspelled field and values of the wrong type. */
     @Test
-    void theStrictCheckSeesMistakes() throws IOException {
+    void strictValidatorDetectsMistakes() throws IOException {
         String service = "{apiVersion: v1, kind: Service, metadata: {name: x}, spec: {type: ClusterIP, %s}}";
-        assertThat(problem(service.formatted("sessionAffinity: None"))).isEmpty();
-        assertThat(problem(service.formatted("publishNotReadyAdresses: true"))).contains("publishNotReadyAdresses");
-        assertThat(problem(service.formatted("ports: [{port: http}]"))).contains("port");
-        assertThat(problem(service.formatted("sessionAffinity: 1"))).contains("sessionAffinity");
-        assertThat(problem("{apiVersion: v2, kind: Service}")).contains("v2 Service");
+        assertThat(validationError(service.formatted("sessionAffinity: None"))).isEmpty();
+        assertThat(validationError(service.formatted("publishNotReadyAdresses: true"))).contains("publishNotReadyAdresses");
+        assertThat(validationError(service.formatted("ports: [{port: http}]"))).contains("port");
+        assertThat(validationError(service.formatted("sessionAffinity: 1"))).contains("sessionAffinity");
+        assertThat(validationError("{apiVersion: v2, kind: Service}")).contains("v2 Service");
     }
 
-    private static String problem(String yaml) {
+    private static String validationError(String yaml) {
         try {
             StrictKubernetes.check(Manifests.parse(yaml).all().getFirst());
             return "";
-        } catch (IllegalArgumentException refused) {
-            return String.valueOf(refused.getMessage());
+        } catch (IllegalArgumentException rejected) {
+            return String.valueOf(rejected.getMessage());
         }
     }
 
-    private static Manifests render(Path values, String... more) throws IOException {
-        return Helm.installed().getLast().render(values, more);
+    private static Manifests render(Path values, String... extraArguments) throws IOException {
+        return Helm.installed().getLast().render(values, extraArguments);
     }
 
     private ClusterConfig cluster(Manifests chart) throws IOException {
-        String text = chart.of("ConfigMap").map(map -> map.at("/data/cluster.json")).filter(JsonNode::isTextual).findFirst().orElseThrow().asText();
-        return ClusterConfigFile.read(Files.writeString(folder.resolve("cluster.json"), text));
+        String text = chart.ofKind("ConfigMap").map(map -> map.at("/data/cluster.json")).filter(JsonNode::isTextual).findFirst().orElseThrow().asText();
+        return ClusterConfigFile.read(Files.writeString(directory.resolve("cluster.json"), text));
     }
 
     private static Map<String, String> secretEntries(Manifests chart) {

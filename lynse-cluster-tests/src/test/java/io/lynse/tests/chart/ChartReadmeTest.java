@@ -30,11 +30,11 @@ class ChartReadmeTest {
     private static final String HEADING = "## Values\n\n";
 
     @Test
-    void theTableOfValuesIsThatOfTheFile() throws IOException {
-        String is = Files.readString(README);
-        String wanted = is.substring(0, is.indexOf(HEADING)) + HEADING + table();
-        Path proposal = Files.writeString(Files.createDirectories(Repository.root().resolve("lynse-cluster-tests/target")).resolve("chart-README.md"), wanted);
-        assertThat(is).as("copy %s over %s", proposal, README).isEqualTo(wanted);
+    void readmeTableMatchesValuesFile() throws IOException {
+        String actual = Files.readString(README);
+        String expected = actual.substring(0, actual.indexOf(HEADING)) + HEADING + table();
+        Path proposal = Files.writeString(Files.createDirectories(Repository.root().resolve("lynse-cluster-tests/target")).resolve("chart-README.md"), expected);
+        assertThat(actual).as("copy %s over %s", proposal, README).isEqualTo(expected);
     }
 
     private static String table() throws IOException {

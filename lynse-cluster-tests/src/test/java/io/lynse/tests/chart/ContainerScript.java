@@ -23,19 +23,19 @@ final class ContainerScript {
      * @param fakePrograms shell scripts by program name
      */
     static List<String> run(
-            JsonNode container, Map<String, String> environment, Map<String, String> fakePrograms, Path folder)
+            JsonNode container, Map<String, String> environment, Map<String, String> fakePrograms, Path directory)
             throws IOException, InterruptedException {
         for (var program : fakePrograms.entrySet()) {
-            Path file = Files.writeString(folder.resolve(program.getKey()), "#!/bin/sh\n" + program.getValue());
+            Path file = Files.writeString(directory.resolve(program.getKey()), "#!/bin/sh\n" + program.getValue());
             assertThat(file.toFile().setExecutable(true)).isTrue();
         }
         List<String> command = Stream.of("command", "args")
                 .flatMap(field -> container.path(field).valueStream()).map(JsonNode::asText).toList();
         assertThat(command).as("the container's command").isNotEmpty();
-        Path output = folder.resolve("output");
+        Path output = directory.resolve("output");
         var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(environment);
-        builder.environment().put("PATH", folder + File.pathSeparator + System.getenv("PATH"));
+        builder.environment().put("PATH", directory + File.pathSeparator + System.getenv("PATH"));
         Process process = builder.start();
         try {
             assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("the command ended").isTrue();

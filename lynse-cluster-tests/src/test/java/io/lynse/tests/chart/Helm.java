@@ -30,9 +30,9 @@ record Helm(Path program) {
 
     /** Returns the Helm executables on the PATH. With CI=true all are required. Otherwise the test is skipped if there is none. */
     static List<Helm> installed() {
-        List<Path> folders = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of).toList();
+        List<Path> directories = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of).toList();
         var found = new ArrayList<Helm>();
-        for (String name : NAMES) folders.stream().map(folder -> folder.resolve(name)).filter(Files::isExecutable).findFirst().map(Helm::new).ifPresent(found::add);
+        for (String name : NAMES) directories.stream().map(directory -> directory.resolve(name)).filter(Files::isExecutable).findFirst().map(Helm::new).ifPresent(found::add);
         if ("true".equals(System.getenv("CI")) && found.size() < NAMES.size()) throw new AssertionError(NAMES + " are required, but only " + found + " are on the PATH; run .ci/tools");
         assumeTrue(!found.isEmpty(), "neither helm3 nor helm4 is on the PATH; run .ci/tools to install them");
         return found;
@@ -51,17 +51,17 @@ record Helm(Path program) {
         return run(command(Stream.of("lint", "--strict", CHART.toString(), "--values", values.toString())));
     }
 
-    Result template(Path values, String... more) throws IOException {
-        List<String> command = command(Stream.concat(Stream.of("template", "release", CHART.toString(), "--namespace", "space", "--values", values.toString()), Stream.of(more)));
-        Result known = TEMPLATES.get(command);
-        if (known != null) return known;
-        Result made = run(command);
-        TEMPLATES.put(command, made);
-        return made;
+    Result template(Path values, String... extraArguments) throws IOException {
+        List<String> command = command(Stream.concat(Stream.of("template", "release", CHART.toString(), "--namespace", "space", "--values", values.toString()), Stream.of(extraArguments)));
+        Result cached = TEMPLATES.get(command);
+        if (cached != null) return cached;
+        Result result = run(command);
+        TEMPLATES.put(command, result);
+        return result;
     }
 
-    Manifests render(Path values, String... more) throws IOException {
-        Result rendered = template(values, more);
+    Manifests render(Path values, String... extraArguments) throws IOException {
+        Result rendered = template(values, extraArguments);
         if (!rendered.ok()) throw new AssertionError(this + " " + values.getFileName() + ": " + rendered.text());
         return Manifests.parse(rendered.text());
     }

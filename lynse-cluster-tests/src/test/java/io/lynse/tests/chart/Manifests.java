@@ -24,12 +24,12 @@ record Manifests(List<JsonNode> all) {
         return new Manifests(all);
     }
 
-    Stream<JsonNode> of(String kind) {
+    Stream<JsonNode> ofKind(String kind) {
         return all.stream().filter(manifest -> manifest.at("/kind").asText().equals(kind));
     }
 
     JsonNode named(String kind, String name) {
-        return of(kind).filter(manifest -> name(manifest).equals(name)).findFirst()
+        return ofKind(kind).filter(manifest -> name(manifest).equals(name)).findFirst()
                 .orElseThrow(() -> new AssertionError("there is no " + kind + " " + name + " among " + all.stream().map(each -> each.at("/kind").asText() + " " + name(each)).toList()));
     }
 
@@ -39,12 +39,12 @@ record Manifests(List<JsonNode> all) {
 
     /** Returns the StatefulSets and the Deployment. */
     List<JsonNode> workloads() {
-        return Stream.concat(of("StatefulSet"), of("Deployment")).toList();
+        return Stream.concat(ofKind("StatefulSet"), ofKind("Deployment")).toList();
     }
 
     /** Returns the pod templates of the workloads and the standalone pods. Each has {@code metadata} and {@code spec}. */
     List<JsonNode> pods() {
-        return Stream.concat(workloads().stream().map(workload -> workload.at("/spec/template")), of("Pod")).toList();
+        return Stream.concat(workloads().stream().map(workload -> workload.at("/spec/template")), ofKind("Pod")).toList();
     }
 
     /** Returns the pod templates that a {@code matchLabels} selector matches. An empty selector matches none here, because in Kubernetes it would match all. */

@@ -15,18 +15,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NetworkPolicyIT {
 
     /** One endpoint of a connection: a pod, or external machines, which have an address range and no namespace. */
-    private record End(@Nullable String namespace, JsonNode pod, @Nullable String addresses) {
+    private record Endpoint(@Nullable String namespace, JsonNode pod, @Nullable String addresses) {
 
-        static End pod(JsonNode pod) {
-            return new End("space", pod, null);
+        static Endpoint pod(JsonNode pod) {
+            return new Endpoint("space", pod, null);
         }
 
-        static End anyPodOf(String namespace) {
-            return new End(namespace, JsonNodeFactory.instance.objectNode(), null);
+        static Endpoint anyPodOf(String namespace) {
+            return new Endpoint(namespace, JsonNodeFactory.instance.objectNode(), null);
         }
 
-        static End outside(String addresses) {
-            return new End(null, JsonNodeFactory.instance.objectNode(), addresses);
+        static Endpoint outside(String addresses) {
+            return new Endpoint(null, JsonNodeFactory.instance.objectNode(), addresses);
         }
     }
 
@@ -58,16 +58,16 @@ class NetworkPolicyIT {
             shard node         | stranger    | 443   | is stopped
             coordinator        | stranger    | 443   | is stopped
             """)
-    void onlyTheFlowsOfTheTablePass(String from, String to, int port, String what) throws IOException {
+    void allowsOnlyDocumentedFlows(String from, String to, int port, String expected) throws IOException {
         Manifests chart = render("production.yaml");
-        assertThat(passes(chart, end(chart, from), end(chart, to), port)).isEqualTo(what.equals("passes"));
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, to), port)).isEqualTo(expected.equals("passes"));
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"stranger, true", "Prometheus, true", "load balancer, true", "coordinator, true", "shard node, false"})
-    void coordinatorsAreOpenWhereNoClientsAreNamed(String from, boolean passes) throws IOException {
+    void coordinatorsAreOpenIfNoClientsAreListed(String from, boolean passes) throws IOException {
         Manifests chart = render("defaults.yaml");
-        assertThat(passes(chart, end(chart, from), end(chart, "coordinator"), 7637)).isEqualTo(passes);
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, "coordinator"), 7637)).isEqualTo(passes);
     }
 
     /** The production values add one rule per component and direction, each with a different port. */
@@ -81,7 +81,7 @@ class NetworkPolicyIT {
     void anExtraRuleOpensOnlyItsOwnFlow(String from, String to, int port) throws IOException {
         Manifests chart = render("production.yaml");
         assertThat(List.of(15008, 15012, 15020, 4317))
-                .filteredOn(each -> passes(chart, end(chart, from), end(chart, to), each))
+                .filteredOn(each -> passes(chart, endpoint(chart, from), endpoint(chart, to), each))
                 .containsExactly(port);
     }
 
@@ -90,36 +90,36 @@ class NetworkPolicyIT {
     void theExtraRulesMayBeAbsent() throws IOException {
         Manifests chart = Helm.installed().getLast().render(Helm.CHART.resolve("ci/defaults.yaml"),
                 "--set", "networkPolicy.shard=null,networkPolicy.coordinator=null");
-        assertThat(chart.of("NetworkPolicy")).hasSize(2).isEqualTo(render("defaults.yaml").of("NetworkPolicy").toList());
+        assertThat(chart.ofKind("NetworkPolicy")).hasSize(2).isEqualTo(render("defaults.yaml").ofKind("NetworkPolicy").toList());
     }
 
     private static Manifests render(String values) throws IOException {
         return Helm.installed().getLast().render(Helm.CHART.resolve("ci").resolve(values));
     }
 
-    private static End end(Manifests chart, String name) {
+    private static Endpoint endpoint(Manifests chart, String name) {
         return switch (name) {
-            case "coordinator" -> End.pod(chart.of("Deployment").findFirst().orElseThrow().at("/spec/template"));
-            case "shard node" -> End.pod(chart.of("StatefulSet").findFirst().orElseThrow().at("/spec/template"));
-            case "hook" -> End.pod(chart.of("Pod").findFirst().orElseThrow());
-            case "client" -> End.anyPodOf("apps");
-            case "ingress controller" -> End.anyPodOf("ingress-nginx");
-            case "Prometheus" -> End.anyPodOf("monitoring");
-            case "DNS" -> End.anyPodOf("kube-system");
-            case "mesh" -> End.anyPodOf("mesh");
-            case "stranger" -> End.anyPodOf("default");
-            case "load balancer" -> End.outside("10.0.0.0/8");
+            case "coordinator" -> Endpoint.pod(chart.ofKind("Deployment").findFirst().orElseThrow().at("/spec/template"));
+            case "shard node" -> Endpoint.pod(chart.ofKind("StatefulSet").findFirst().orElseThrow().at("/spec/template"));
+            case "hook" -> Endpoint.pod(chart.ofKind("Pod").findFirst().orElseThrow());
+            case "client" -> Endpoint.anyPodOf("apps");
+            case "ingress controller" -> Endpoint.anyPodOf("ingress-nginx");
+            case "Prometheus" -> Endpoint.anyPodOf("monitoring");
+            case "DNS" -> Endpoint.anyPodOf("kube-system");
+            case "mesh" -> Endpoint.anyPodOf("mesh");
+            case "stranger" -> Endpoint.anyPodOf("default");
+            case "load balancer" -> Endpoint.outside("10.0.0.0/8");
             default -> throw new IllegalArgumentException(name);
         };
     }
 
-    private static boolean passes(Manifests chart, End from, End to, int port) {
+    private static boolean passes(Manifests chart, Endpoint from, Endpoint to, int port) {
         return isAllowed(chart, "Egress", from, to, port) && isAllowed(chart, "Ingress", to, from, port);
     }
 
     /** A pod that no policy selects is open; else any rule of any of its policies may let the flow through. */
-    private static boolean isAllowed(Manifests chart, String direction, End selected, End other, int port) {
-        List<JsonNode> policies = chart.of("NetworkPolicy")
+    private static boolean isAllowed(Manifests chart, String direction, Endpoint selected, Endpoint other, int port) {
+        List<JsonNode> policies = chart.ofKind("NetworkPolicy")
                 .filter(policy -> "space".equals(selected.namespace()) && Manifests.matches(policy.at("/spec/podSelector/matchLabels"), selected.pod()))
                 .filter(policy -> policy.at("/spec/policyTypes").valueStream().anyMatch(type -> type.asText().equals(direction)))
                 .toList();
@@ -127,15 +127,15 @@ class NetworkPolicyIT {
         return policies.isEmpty() || policies.stream().flatMap(policy -> policy.at(isIngress ? "/spec/ingress" : "/spec/egress").valueStream())
                 .filter(rule -> rule.at("/ports").valueStream().anyMatch(each -> each.at("/port").asInt() == port))
                 .map(rule -> rule.at(isIngress ? "/from" : "/to"))
-                .anyMatch(peers -> peers.isEmpty() || peers.valueStream().anyMatch(peer -> isMeant(peer, other)));
+                .anyMatch(peers -> peers.isEmpty() || peers.valueStream().anyMatch(peer -> peerMatches(peer, other)));
     }
 
-    private static boolean isMeant(JsonNode peer, End end) {
-        if (peer.has("ipBlock")) return peer.at("/ipBlock/cidr").asText().equals(end.addresses());
-        if (end.namespace() == null) return false;
+    private static boolean peerMatches(JsonNode peer, Endpoint endpoint) {
+        if (peer.has("ipBlock")) return peer.at("/ipBlock/cidr").asText().equals(endpoint.addresses());
+        if (endpoint.namespace() == null) return false;
         boolean isInNamespace = peer.has("namespaceSelector")
-                ? peer.at("/namespaceSelector/matchLabels").path("kubernetes.io/metadata.name").asText().equals(end.namespace())
-                : end.namespace().equals("space");
-        return isInNamespace && (!peer.has("podSelector") || Manifests.matches(peer.at("/podSelector/matchLabels"), end.pod()));
+                ? peer.at("/namespaceSelector/matchLabels").path("kubernetes.io/metadata.name").asText().equals(endpoint.namespace())
+                : endpoint.namespace().equals("space");
+        return isInNamespace && (!peer.has("podSelector") || Manifests.matches(peer.at("/podSelector/matchLabels"), endpoint.pod()));
     }
 }

@@ -32,7 +32,7 @@ class ReleaseLabelIT {
             Pattern.compile("\\b(?:up|(?:lynse|lynsedb|jvm|process|resilience4j)_\\w+)\\b(?:\\{[^}]*})?");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aHealthyReleaseHidesNoAlertOfAnother() throws Exception {
@@ -54,8 +54,8 @@ class ReleaseLabelIT {
     @Test
     void aReleaseWithoutTargetsReportsThatItHasNoCoordinator() throws Exception {
         JsonNode rules = rules(Helm.installed().getLast().render(PRODUCTION));
-        Files.writeString(folder.resolve("rules.json"), rules.toString());
-        assertRuleTestsPass(Files.writeString(folder.resolve("tests.yaml"), """
+        Files.writeString(directory.resolve("rules.json"), rules.toString());
+        assertRuleTestsPass(Files.writeString(directory.resolve("tests.yaml"), """
                 rule_files: [rules.json]
                 tests:
                   - interval: 1m
@@ -77,7 +77,7 @@ class ReleaseLabelIT {
 
     @Test
     void serviceMonitorsSetTheLabel() throws IOException {
-        assertThat(Helm.installed().getLast().render(PRODUCTION).of("ServiceMonitor")).hasSize(2).allSatisfy(monitor ->
+        assertThat(Helm.installed().getLast().render(PRODUCTION).ofKind("ServiceMonitor")).hasSize(2).allSatisfy(monitor ->
                 assertThat(monitor.at("/spec/endpoints/0/relabelings").valueStream())
                         .filteredOn(rule -> rule.path("targetLabel").asText().equals("release"))
                         .extracting(rule -> rule.path("replacement").asText())
@@ -103,12 +103,12 @@ class ReleaseLabelIT {
 
     /** Writes the tests for all alerts, with each fault present in the {@code broken} releases. Alerts are expected only for the {@code alerting} releases. */
     private Path allAlertTests(JsonNode rules, List<String> broken, List<String> alerting) throws IOException {
-        Files.writeString(folder.resolve("rules.json"), rules.toString());
+        Files.writeString(directory.resolve("rules.json"), rules.toString());
         var tests = (ObjectNode) readYaml(RULE_TESTS.resolve("alerts-test.yaml"));
         tests.putArray("rule_files").add("rules.json");
         tests.findValues("input_series").forEach(series -> repeatPerRelease((ArrayNode) series, "series", broken));
         tests.findValues("exp_samples").forEach(samples -> repeatPerRelease((ArrayNode) samples, "labels", alerting));
-        return Files.writeString(folder.resolve("tests.json"), tests.toString());
+        return Files.writeString(directory.resolve("tests.json"), tests.toString());
     }
 
     private static void repeatPerRelease(ArrayNode items, String field, List<String> releases) {
@@ -130,7 +130,7 @@ class ReleaseLabelIT {
     }
 
     private static JsonNode rules(Manifests chart) {
-        return chart.of("PrometheusRule").findFirst().orElseThrow().at("/spec");
+        return chart.ofKind("PrometheusRule").findFirst().orElseThrow().at("/spec");
     }
 
     private static JsonNode readYaml(Path file) throws IOException {

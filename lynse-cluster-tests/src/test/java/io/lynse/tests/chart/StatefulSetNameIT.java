@@ -29,7 +29,7 @@ class StatefulSetNameIT {
     private static final String SHORTENED = "vector-search-for-the-product-30ef45-archived-data-0";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void onlyNamesAbove52CharactersAreShortened() throws IOException {
@@ -50,7 +50,7 @@ class StatefulSetNameIT {
     void anExistingStatefulSetKeepsItsLongName() throws IOException {
         HttpServer apiServer = apiServerWith(TOO_LONG);
         try {
-            Path kubeconfig = Files.writeString(folder.resolve("kubeconfig"), """
+            Path kubeconfig = Files.writeString(directory.resolve("kubeconfig"), """
                     apiVersion: v1
                     kind: Config
                     current-context: mock
@@ -81,7 +81,7 @@ class StatefulSetNameIT {
                 uri(LONGEST_UNCHANGED, 0), uri(LONGEST_UNCHANGED, 1), uri(LONGEST_UNCHANGED, 2),
                 uri(SHORTENED, 0), uri(SHORTENED, 1), uri(SHORTENED, 2)));
         String wget = "case $* in */cluster_info*) echo '[" + members + "]' ;; esac";
-        List<String> requests = ContainerScript.run(hook, Map.of("URL", ""), Map.of("wget", wget), folder);
+        List<String> requests = ContainerScript.run(hook, Map.of("URL", ""), Map.of("wget", wget), directory);
         String removal = "/cluster/remove-replica {\"group\": \"%s\", \"uri\": %s}";
         assertThat(requests).noneMatch(request -> request.startsWith("/cluster/add-group"))
                 .filteredOn(request -> request.startsWith("/cluster/remove-replica"))
@@ -95,7 +95,7 @@ class StatefulSetNameIT {
     }
 
     private static List<String> names(Manifests chart) {
-        return chart.of("StatefulSet").map(Manifests::name).toList();
+        return chart.ofKind("StatefulSet").map(Manifests::name).toList();
     }
 
     /** Starts a mock that serves the discovery documents of a Kubernetes API server, and one StatefulSet. */

@@ -22,9 +22,9 @@ import tools.jackson.databind.JsonNode;
  * @param volatilePaths JSON pointers whose values may differ; the empty pointer is the whole body
  * @param unordered JSON pointers of arrays whose order does not matter
  * @param errorContains fragments of the error message that clients depend on
- * @param originalBug why LynseDB's response is wrong and must not be copied, or null
- * @param oursStatus if LynseDB's response is wrong, the statuses that are accepted in addition to the recorded one
- * @param answerJson the recorded body, or null if it was binary or is entirely volatile
+ * @param lynseDbBug why LynseDB's response is wrong and must not be copied, or null
+ * @param acceptedStatuses if LynseDB's response is wrong, the statuses that are accepted in addition to the recorded one
+ * @param responseJson the recorded body, or null if it was binary or is entirely volatile
  */
 record Exchange(
         int number,
@@ -37,12 +37,12 @@ record Exchange(
         Set<String> volatilePaths,
         Set<String> unordered,
         List<String> errorContains,
-        @Nullable String originalBug,
-        Set<Integer> oursStatus,
-        @Nullable JsonNode answerJson,
-        byte[] answerBytes) {
+        @Nullable String lynseDbBug,
+        Set<Integer> acceptedStatuses,
+        @Nullable JsonNode responseJson,
+        byte[] responseBytes) {
 
-    static final String FOLDER = "{{TMP}}";
+    static final String DIRECTORY_PLACEHOLDER = "{{TMP}}";
 
     static Exchange parse(String line) {
         JsonNode json = Api.JSON.readTree(line);
@@ -54,22 +54,22 @@ record Exchange(
                 headers(json),
                 body(json),
                 json.get("status").intValue(),
-                Set.copyOf(texts(json, "volatile")),
-                Set.copyOf(texts(json, "unordered")),
-                texts(json, "error_contains"),
+                Set.copyOf(strings(json, "volatile")),
+                Set.copyOf(strings(json, "unordered")),
+                strings(json, "error_contains"),
                 json.path("original_bug").asStringOpt().orElse(null),
                 statuses(json),
                 json.get("response_json"),
                 Base64.getDecoder().decode(json.path("response_base64").asString("")));
     }
 
-    ApiResponse send(Api api, String folder) throws IOException {
-        byte[] sent = body == null ? new byte[0] : replaced(body, FOLDER, folder);
-        return api.send(method, path.replace(FOLDER, folder), headers, sent);
+    ApiResponse send(Api api, String directory) throws IOException {
+        byte[] sent = body == null ? new byte[0] : replaceInBytes(body, DIRECTORY_PLACEHOLDER, directory);
+        return api.send(method, path.replace(DIRECTORY_PLACEHOLDER, directory), headers, sent);
     }
 
     /** Substitutes text in a body. Recordings contain a placeholder for the server's directory. */
-    static byte[] replaced(byte[] bytes, String from, String to) {
+    static byte[] replaceInBytes(byte[] bytes, String from, String to) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         return text.contains(from) ? text.replace(from, to).getBytes(StandardCharsets.ISO_8859_1) : bytes;
     }
@@ -86,7 +86,7 @@ record Exchange(
         return Map.copyOf(headers);
     }
 
-    private static List<String> texts(JsonNode json, String key) {
+    private static List<String> strings(JsonNode json, String key) {
         return json.path(key).valueStream().map(JsonNode::stringValue).toList();
     }
 

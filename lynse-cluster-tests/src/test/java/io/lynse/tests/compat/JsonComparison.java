@@ -20,57 +20,57 @@ record JsonComparison(Set<String> volatilePaths, Set<String> unordered) {
     private static final int SHOWN_CHARS_MAX = 100;
 
     /** Returns one line per difference, starting with its JSON pointer. */
-    List<String> differences(JsonNode want, JsonNode got) {
+    List<String> differences(JsonNode expected, JsonNode actual) {
         var found = new ArrayList<String>();
-        compare(want, got, "", found);
+        compare(expected, actual, "", found);
         return found;
     }
 
-    private void compare(JsonNode want, JsonNode got, String at, List<String> found) {
-        if (volatilePaths.contains(at)) return;
-        boolean same = want.isObject() && got.isObject() || want.isArray() && got.isArray() || equalScalars(want, got);
+    private void compare(JsonNode expected, JsonNode actual, String pointer, List<String> found) {
+        if (volatilePaths.contains(pointer)) return;
+        boolean same = expected.isObject() && actual.isObject() || expected.isArray() && actual.isArray() || equalScalars(expected, actual);
         if (!same) {
-            found.add(at + ": want " + shown(want) + " got " + shown(got));
-        } else if (want.isObject()) {
-            compareObjects(want, got, at, found);
-        } else if (want.isArray()) {
-            compareArrays(want, got, at, found);
+            found.add(pointer + ": want " + abbreviate(expected) + " got " + abbreviate(actual));
+        } else if (expected.isObject()) {
+            compareObjects(expected, actual, pointer, found);
+        } else if (expected.isArray()) {
+            compareArrays(expected, actual, pointer, found);
         }
     }
 
-    private void compareObjects(JsonNode want, JsonNode got, String at, List<String> found) {
-        want.properties().forEach(property -> {
-            String below = at + "/" + property.getKey().replace("~", "~0").replace("/", "~1");
-            JsonNode value = got.get(property.getKey());
-            if (value != null) compare(property.getValue(), value, below, found);
-            else if (!volatilePaths.contains(below)) found.add(below + ": missing");
+    private void compareObjects(JsonNode expected, JsonNode actual, String pointer, List<String> found) {
+        expected.properties().forEach(property -> {
+            String childPointer = pointer + "/" + property.getKey().replace("~", "~0").replace("/", "~1");
+            JsonNode value = actual.get(property.getKey());
+            if (value != null) compare(property.getValue(), value, childPointer, found);
+            else if (!volatilePaths.contains(childPointer)) found.add(childPointer + ": missing");
         });
     }
 
-    private void compareArrays(JsonNode want, JsonNode got, String at, List<String> found) {
-        if (want.size() != got.size()) {
-            found.add(at + ": want " + want.size() + " items " + shown(want) + " got " + got.size() + " " + shown(got));
+    private void compareArrays(JsonNode expected, JsonNode actual, String pointer, List<String> found) {
+        if (expected.size() != actual.size()) {
+            found.add(pointer + ": want " + expected.size() + " items " + abbreviate(expected) + " got " + actual.size() + " " + abbreviate(actual));
             return;
         }
-        List<JsonNode> wanted = items(want, at);
-        List<JsonNode> received = items(got, at);
-        for (int i = 0; i < wanted.size(); i++) compare(wanted.get(i), received.get(i), at + "/" + i, found);
+        List<JsonNode> expectedItems = items(expected, pointer);
+        List<JsonNode> actualItems = items(actual, pointer);
+        for (int i = 0; i < expectedItems.size(); i++) compare(expectedItems.get(i), actualItems.get(i), pointer + "/" + i, found);
     }
 
-    private List<JsonNode> items(JsonNode array, String at) {
+    private List<JsonNode> items(JsonNode array, String pointer) {
         var stream = array.valueStream();
-        return unordered.contains(at) ? stream.sorted(Comparator.comparing(SORTED::writeValueAsString)).toList() : stream.toList();
+        return unordered.contains(pointer) ? stream.sorted(Comparator.comparing(SORTED::writeValueAsString)).toList() : stream.toList();
     }
 
-    private static boolean equalScalars(JsonNode want, JsonNode got) {
-        if (!want.isNumber() || !got.isNumber()) return want.equals(got);
-        if (want.isIntegralNumber() && got.isIntegralNumber()) return want.bigIntegerValue().equals(got.bigIntegerValue());
-        double a = want.doubleValue();
-        double b = got.doubleValue();
+    private static boolean equalScalars(JsonNode expected, JsonNode actual) {
+        if (!expected.isNumber() || !actual.isNumber()) return expected.equals(actual);
+        if (expected.isIntegralNumber() && actual.isIntegralNumber()) return expected.bigIntegerValue().equals(actual.bigIntegerValue());
+        double a = expected.doubleValue();
+        double b = actual.doubleValue();
         return a == b || Math.abs(a - b) <= 1e-6 + 1e-4 * Math.max(Math.abs(a), Math.abs(b)) || Double.isNaN(a) && Double.isNaN(b);
     }
 
-    private static String shown(JsonNode node) {
+    private static String abbreviate(JsonNode node) {
         String text = SORTED.writeValueAsString(node);
         return text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "...";
     }

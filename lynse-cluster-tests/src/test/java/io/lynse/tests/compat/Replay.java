@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 /** Sends the exchanges of a recording to a server in order, and reports unexpected responses. */
 final class Replay {
 
-    static final String NOT_YET = "not supported yet: ";
+    static final String UNSUPPORTED_PREFIX = "not supported yet: ";
 
     private final Api api;
-    private final NotYet notYet;
-    private final OwnChoices ours;
-    private final String folder;
+    private final UnsupportedExchanges unsupported;
+    private final IntendedDifferences intendedDifferences;
+    private final String directory;
 
     /**
      * Creates a replay.
      *
-     * @param folder an empty directory that the server can write to
+     * @param directory an empty directory that the server can write to
      */
-    Replay(Api api, NotYet notYet, OwnChoices ours, String folder) {
+    Replay(Api api, UnsupportedExchanges unsupported, IntendedDifferences intendedDifferences, String directory) {
         this.api = api;
-        this.notYet = notYet;
-        this.ours = ours;
-        this.folder = folder;
+        this.unsupported = unsupported;
+        this.intendedDifferences = intendedDifferences;
+        this.directory = directory;
     }
 
     /**
@@ -34,9 +34,9 @@ final class Replay {
      *
      * @param problems one line per exchange that matches neither the recording nor the list of unsupported exchanges
      */
-    record Report(String recording, int passed, int notYet, List<String> problems) {
+    record Report(String recording, int passed, int unsupported, List<String> problems) {
         String summary() {
-            return "%s: %d passed, %d not yet, %d failed".formatted(recording, passed, notYet, problems.size());
+            return "%s: %d passed, %d not yet, %d failed".formatted(recording, passed, unsupported, problems.size());
         }
     }
 
@@ -45,7 +45,7 @@ final class Replay {
         int missing = 0;
         var problems = new ArrayList<String>();
         for (Exchange exchange : recording.exchanges()) {
-            NotYet.Reason reason = notYet.reasons().get(exchange.number());
+            UnsupportedExchanges.Reason reason = unsupported.reasons().get(exchange.number());
             String problem = problem(exchange, reason);
             if (problem != null) problems.add("#" + exchange.number() + " " + exchange.scenario() + " " + exchange.method() + " " + exchange.path() + ": " + problem);
             else if (reason == null) passed++;
@@ -54,28 +54,28 @@ final class Replay {
         return new Report(recording.name(), passed, missing, List.copyOf(problems));
     }
 
-    private @Nullable String problem(Exchange exchange, NotYet.@Nullable Reason reason) {
+    private @Nullable String problem(Exchange exchange, UnsupportedExchanges.@Nullable Reason reason) {
         try {
-            ApiResponse answer = exchange.send(api, folder);
-            for (int again = 0; answer.undecided() && again < 20; again++) answer = exchange.send(api, folder);
-            List<String> differences = Judge.differences(exchange, answer, folder);
-            return problem(answer, ours.unexplained(exchange.number(), differences), reason);
-        } catch (IOException noAnswer) {
-            return "no response: " + noAnswer;
+            ApiResponse response = exchange.send(api, directory);
+            for (int retries = 0; response.isMetadataUnavailable() && retries < 20; retries++) response = exchange.send(api, directory);
+            List<String> differences = ResponseComparison.differences(exchange, response, directory);
+            return problem(response, intendedDifferences.unexplained(exchange.number(), differences), reason);
+        } catch (IOException noResponse) {
+            return "no response: " + noResponse;
         }
     }
 
     /** Returns the problem with a response, or null. A "not supported yet" rejection never counts as a match, even if LynseDB also rejects the request. It must be listed, so that the list shows every missing feature. */
-    static @Nullable String problem(ApiResponse answer, List<String> differences, NotYet.@Nullable Reason reason) {
-        boolean refused = answer.status() == 400 && answer.error().contains(NOT_YET);
+    static @Nullable String problem(ApiResponse response, List<String> differences, UnsupportedExchanges.@Nullable Reason reason) {
+        boolean rejected = response.status() == 400 && response.error().contains(UNSUPPORTED_PREFIX);
         return switch (reason) {
-            case null -> refused ? "not on the list of unsupported exchanges, but got " + answer : differences.isEmpty() ? null : String.join("; ", differences);
-            case NotYet.Reason.Feature(String name) -> refused && answer.error().contains(NOT_YET + name)
+            case null -> rejected ? "not on the list of unsupported exchanges, but got " + response : differences.isEmpty() ? null : String.join("; ", differences);
+            case UnsupportedExchanges.Reason.Feature(String name) -> rejected && response.error().contains(UNSUPPORTED_PREFIX + name)
                     ? null
-                    : "expected a 400 '" + NOT_YET + name + "', or else remove it from the list: " + (differences.isEmpty() ? "the response matches" : answer);
-            case NotYet.Reason.After(int number) -> !differences.isEmpty() && !refused
+                    : "expected a 400 '" + UNSUPPORTED_PREFIX + name + "', or else remove it from the list: " + (differences.isEmpty() ? "the response matches" : response);
+            case UnsupportedExchanges.Reason.After(int number) -> !differences.isEmpty() && !rejected
                     ? null
-                    : refused ? "expected only a difference caused by exchange " + number + ", but it was rejected: " + answer : "the response matches; remove it from the list";
+                    : rejected ? "expected only a difference caused by exchange " + number + ", but it was rejected: " + response : "the response matches; remove it from the list";
         };
     }
 }

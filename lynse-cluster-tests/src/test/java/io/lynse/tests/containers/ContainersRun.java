@@ -25,10 +25,10 @@ class ContainersRun {
 
     private static final int PORT = 7637;
     /** Generous, because the machine may be heavily loaded. */
-    private static final Duration START_MAX = Duration.ofMinutes(5);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
 
     @Test
-    void rowsOfAKilledServerAreThereInTheNextContainerOnItsVolume() throws IOException {
+    void rowsOnVolumeSurviveContainerKill() throws IOException {
         String volume = "lynse-check-" + UUID.randomUUID();
         try {
             try (GenericContainer<?> server = container("lynse-shard").withCreateContainerCmdModifier(mounts(volume))) {
@@ -62,7 +62,7 @@ class ContainersRun {
     }
 
     private static GenericContainer<?> container(String image) {
-        return new GenericContainer<>(image + ":local").withExposedPorts(PORT).waitingFor(Wait.forHttp("/readyz").withStartupTimeout(START_MAX));
+        return new GenericContainer<>(image + ":local").withExposedPorts(PORT).waitingFor(Wait.forHttp("/readyz").withStartupTimeout(STARTUP_TIMEOUT));
     }
 
     private static Consumer<CreateContainerCmd> mounts(String volume) {
@@ -74,8 +74,8 @@ class ContainersRun {
     }
 
     private static void write(Api api) throws IOException {
-        api.decided("/create_database", Map.of("database_name", "db"));
-        api.decided("/required_collection", Map.of("database_name", "db", "collection_name", "rows", "dim", 2));
+        api.callWithRetry("/create_database", Map.of("database_name", "db"));
+        api.callWithRetry("/required_collection", Map.of("database_name", "db", "collection_name", "rows", "dim", 2));
         api.call("/add", Map.of("database_name", "db", "collection_name", "rows", "ids", List.of("a", "b"), "vectors", List.of(List.of(1, 0), List.of(0, 1))));
     }
 

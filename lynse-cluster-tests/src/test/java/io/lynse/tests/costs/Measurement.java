@@ -7,55 +7,55 @@ import java.util.Locale;
  *
  * @param unit printed after the number; may be empty
  */
-record Measurement(String what, double value, String unit, Bar bar) {
+record Measurement(String name, double value, String unit, Target target) {
 
     /** The limit that the value must meet. */
-    sealed interface Bar {
-        record AtLeast(double least) implements Bar {}
+    sealed interface Target {
+        record AtLeast(double min) implements Target {}
 
-        record AtMost(double most) implements Bar {}
+        record AtMost(double max) implements Target {}
 
         /** No target. The value only gives context for other measurements. */
-        record None() implements Bar {}
+        record None() implements Target {}
     }
 
-    static Measurement atLeast(double least, String what, double value, String unit) {
-        return new Measurement(what, value, unit, new Bar.AtLeast(least));
+    static Measurement atLeast(double min, String name, double value, String unit) {
+        return new Measurement(name, value, unit, new Target.AtLeast(min));
     }
 
-    static Measurement atMost(double most, String what, double value, String unit) {
-        return new Measurement(what, value, unit, new Bar.AtMost(most));
+    static Measurement atMost(double max, String name, double value, String unit) {
+        return new Measurement(name, value, unit, new Target.AtMost(max));
     }
 
-    static Measurement told(String what, double value, String unit) {
-        return new Measurement(what, value, unit, new Bar.None());
+    static Measurement informational(String name, double value, String unit) {
+        return new Measurement(name, value, unit, new Target.None());
     }
 
-    boolean isJudged() {
-        return !(bar instanceof Bar.None);
+    boolean hasTarget() {
+        return !(target instanceof Target.None);
     }
 
     /** Returns whether the value meets its target. NaN meets no limit. */
     boolean passes() {
-        return switch (bar) {
-            case Bar.AtLeast(double least) -> value >= least;
-            case Bar.AtMost(double most) -> value <= most;
-            case Bar.None() -> true;
+        return switch (target) {
+            case Target.AtLeast(double min) -> value >= min;
+            case Target.AtMost(double max) -> value <= max;
+            case Target.None() -> true;
         };
     }
 
     /** Formats the measurement as a Markdown table row. */
     @Override
     public String toString() {
-        String promised = switch (bar) {
-            case Bar.AtLeast(double least) -> "at least " + number(least);
-            case Bar.AtMost(double most) -> "at most " + number(most);
-            case Bar.None() -> "";
+        String targetText = switch (target) {
+            case Target.AtLeast(double min) -> "at least " + format(min);
+            case Target.AtMost(double max) -> "at most " + format(max);
+            case Target.None() -> "";
         };
-        return "| %s | %s%s | %s%s |".formatted(what, number(value), unit.isEmpty() ? "" : " " + unit, promised, passes() ? "" : ": FAILED");
+        return "| %s | %s%s | %s%s |".formatted(name, format(value), unit.isEmpty() ? "" : " " + unit, targetText, passes() ? "" : ": FAILED");
     }
 
-    private static String number(double value) {
+    private static String format(double value) {
         if (value == Math.rint(value) || Math.abs(value) >= 100) return String.format(Locale.ROOT, "%,.0f", value);
         return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.2f" : "%.1f", value);
     }

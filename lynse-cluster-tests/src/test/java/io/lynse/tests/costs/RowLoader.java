@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.tests.BinaryBody;
+import io.lynse.tests.BinaryBodyBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,7 +29,7 @@ record RowLoader(Api api, String collection) {
 
     private static byte[] body() {
         var random = new Random(7);
-        var body = new BinaryBody();
+        var body = new BinaryBodyBuilder();
         for (int row = 0; row < BATCH; row++) body.vector(vector(random));
         return body.fields(IntStream.range(0, BATCH).mapToObj(row -> fields(row, random)).toList()).bytes();
     }
@@ -47,7 +47,7 @@ record RowLoader(Api api, String collection) {
     }
 
     /** Creates an empty collection, replacing any existing one. */
-    static RowLoader fresh(ServerCluster cluster, String collection) {
+    static RowLoader recreate(ServerCluster cluster, String collection) {
         var rows = new RowLoader(cluster.api(), collection);
         await().atMost(Duration.ofMinutes(2)).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> rows.api.post("/create_database", Map.of("database_name", DATABASE)).status() == 200
@@ -68,18 +68,18 @@ record RowLoader(Api api, String collection) {
      *
      * @param verb {@code add} or {@code upsert}
      */
-    ApiResponse batch(String verb, long first) throws IOException {
+    ApiResponse writeBatch(String verb, long first) throws IOException {
         String path = verb.equals("add") ? "/add_binary_ids" : "/upsert_binary";
         return api.postBinary("%s?database_name=%s&collection_name=%s&dim=%d&n_vectors=%d&ids_encoding=range&ids_start=%d&return_ids=false"
                 .formatted(path, DATABASE, collection, DIMENSION, BATCH, first), BODY);
     }
 
     /** Adds {@code count} rows with ids starting at {@code first}, over several connections. Returns when all are acknowledged. */
-    void fill(long first, int count) throws IOException {
+    void addRows(long first, int count) throws IOException {
         var next = new AtomicLong(first);
         Callable<Long> connection = () -> {
             long id = next.getAndAdd(BATCH);
-            for (; id < first + count; id = next.getAndAdd(BATCH)) batch("add", id).orFail("add");
+            for (; id < first + count; id = next.getAndAdd(BATCH)) writeBatch("add", id).orFail("add");
             return id;
         };
         try (var threads = Executors.newFixedThreadPool(CONNECTIONS)) {

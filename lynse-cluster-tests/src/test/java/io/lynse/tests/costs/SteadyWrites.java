@@ -22,9 +22,9 @@ final class SteadyWrites implements AutoCloseable {
     private final RowLoader rows;
     private final int perSecond;
     private final List<Thread> threads = new ArrayList<>();
-    private final ConcurrentSkipListSet<Long> answered = new ConcurrentSkipListSet<>(); // completion times, from System.nanoTime
+    private final ConcurrentSkipListSet<Long> completed = new ConcurrentSkipListSet<>(); // completion times, from System.nanoTime
     private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
-    private volatile boolean enough;
+    private volatile boolean stopped;
 
     /** Starts writing. */
     SteadyWrites(RowLoader rows, int perSecond) {
@@ -35,9 +35,9 @@ final class SteadyWrites implements AutoCloseable {
 
     private void run(int number) {
         var random = new Random(number);
-        long begun = System.nanoTime() + Duration.ofSeconds(1).dividedBy(perSecond).multipliedBy(number).toNanos();
+        long startNanos = System.nanoTime() + Duration.ofSeconds(1).dividedBy(perSecond).multipliedBy(number).toNanos();
         long step = Duration.ofSeconds(1).multipliedBy(CONNECTIONS).dividedBy(perSecond).toNanos();
-        for (long due = begun; !enough; due += step) {
+        for (long due = startNanos; !stopped; due += step) {
             for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) LockSupport.parkNanos(left);
             write(random);
         }
@@ -46,7 +46,7 @@ final class SteadyWrites implements AutoCloseable {
     private void write(Random random) {
         try {
             rows.post("/upsert", Map.of("ids", List.of(random.nextInt(STORED_ROWS)), "vectors", List.of(RowLoader.vector(random)))).orFail("upsert");
-            answered.add(System.nanoTime());
+            completed.add(System.nanoTime());
         } catch (IOException | AssertionError failed) {
             failures.add(failed.toString());
         }
@@ -56,18 +56,18 @@ final class SteadyWrites implements AutoCloseable {
     void awaitSteady() {
         await().atMost(Duration.ofMinutes(5)).until(() -> {
             long before = System.nanoTime() - Duration.ofSeconds(2).toNanos();
-            return answered.tailSet(before).size() >= 2 * perSecond * 0.95;
+            return completed.tailSet(before).size() >= 2 * perSecond * 0.95;
         });
     }
 
     /** Returns the fraction of the writes scheduled since {@code startNanos} that have completed. */
-    double ratioSince(long begun) {
-        return answered.tailSet(begun).size() / ((System.nanoTime() - begun) / 1e9 * perSecond);
+    double ratioSince(long startNanos) {
+        return completed.tailSet(startNanos).size() / ((System.nanoTime() - startNanos) / 1e9 * perSecond);
     }
 
     @Override
     public void close() {
-        enough = true;
+        stopped = true;
         try {
             for (Thread thread : threads) thread.join();
         } catch (InterruptedException interrupted) {

@@ -28,21 +28,21 @@ class ReadmeTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("documents")
-    void filesThatADocumentNamesExist(Path document) throws IOException {
+    void mentionedFilesExist(Path document) throws IOException {
         String text = Files.readString(document);
-        List<String> named = Stream.concat(matches(LINK, text), matches(PROGRAM, text))
+        List<String> mentioned = Stream.concat(matches(LINK, text), matches(PROGRAM, text))
                 .map(name -> name.replaceAll("/\\.\\.\\./.*", "").replaceAll("[./]+$", "")) // in a/.../b, only a can be checked
                 .distinct().toList();
 
-        assertThat(named).isNotEmpty().allSatisfy(name -> assertThat(Repository.root().resolve(name)).exists());
+        assertThat(mentioned).isNotEmpty().allSatisfy(name -> assertThat(Repository.root().resolve(name)).exists());
     }
 
     @Test
-    void theMapShowsEveryModule() throws IOException {
-        String map = Files.readString(Repository.root().resolve("ARCHITECTURE.md"));
+    void architectureListsEveryModule() throws IOException {
+        String architecture = Files.readString(Repository.root().resolve("ARCHITECTURE.md"));
         List<String> modules = matches(Pattern.compile("<module>([^<]+)</module>"), Files.readString(Repository.root().resolve("pom.xml"))).toList();
 
-        assertThat(modules).hasSizeGreaterThan(5).allSatisfy(module -> assertThat(map).contains(module));
+        assertThat(modules).hasSizeGreaterThan(5).allSatisfy(module -> assertThat(architecture).contains(module));
     }
 
     @Test
@@ -54,15 +54,15 @@ class ReadmeTest {
 
     /** The table of invariants names classes and tests, so a rename must update it. */
     @Test
-    void classesThatTheArchitectureNamesExist() throws IOException {
-        String map = Files.readString(Repository.root().resolve("ARCHITECTURE.md")) + Files.readString(Repository.root().resolve("docs/replication.md"));
-        List<String> named = matches(Pattern.compile("[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+|Applier|Pipeline|Checkpoints)[.`]"), map).distinct().toList();
+    void classesMentionedInArchitectureExist() throws IOException {
+        String architecture = Files.readString(Repository.root().resolve("ARCHITECTURE.md")) + Files.readString(Repository.root().resolve("docs/replication.md"));
+        List<String> mentioned = matches(Pattern.compile("[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+|Applier|Pipeline|Checkpoints)[.`]"), architecture).distinct().toList();
         Set<String> classes;
         try (Stream<Path> files = Files.walk(Repository.root())) {
             classes = files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".java")).map(name -> name.replace(".java", "")).collect(toSet());
         }
 
-        assertThat(named).hasSizeGreaterThan(20).allSatisfy(name -> assertThat(classes).contains(name));
+        assertThat(mentioned).hasSizeGreaterThan(20).allSatisfy(name -> assertThat(classes).contains(name));
     }
 
     private static Stream<String> matches(Pattern pattern, String text) {

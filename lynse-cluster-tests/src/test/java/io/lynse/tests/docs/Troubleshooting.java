@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The table in {@code docs/operations/troubleshooting.md}. A test that provokes a symptom calls {@link #assertTold} with the product's output, which ensures that operators find the exact message on the page. {@link TroubleshootingTest} checks that every row has such a test. */
+/** The table in {@code docs/operations/troubleshooting.md}. A test that provokes a symptom calls {@link #assertDocumented} with the product's output, which ensures that operators find the exact message on the page. {@link TroubleshootingTest} checks that every row has such a test. */
 public final class Troubleshooting {
 
     private static final int COLUMNS = 4;
-    private static final String LEFT_OUT = "...";
+    private static final String ELLIPSIS = "...";
 
     private Troubleshooting() {}
 
@@ -25,11 +25,11 @@ public final class Troubleshooting {
      *
      * @param symptom the first column of the row
      */
-    public static void assertTold(String symptom, String said) throws IOException {
+    public static void assertDocumented(String symptom, String output) throws IOException {
         String message = messages().getOrDefault(symptom, "");
         assertThat(message).as("a row '%s' in the troubleshooting table", symptom).isNotEmpty();
-        String pattern = Stream.of(message.split(Pattern.quote(LEFT_OUT))).map(Pattern::quote).collect(Collectors.joining(".+?"));
-        assertThat(said).as("the documented message for '%s'", symptom).containsPattern(Pattern.compile(pattern, Pattern.DOTALL));
+        String pattern = Stream.of(message.split(Pattern.quote(ELLIPSIS))).map(Pattern::quote).collect(Collectors.joining(".+?"));
+        assertThat(output).as("the documented message for '%s'", symptom).containsPattern(Pattern.compile(pattern, Pattern.DOTALL));
     }
 
     /** Returns the quoted messages by symptom. */

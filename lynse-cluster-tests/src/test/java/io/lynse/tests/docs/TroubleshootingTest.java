@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TroubleshootingTest {
 
     @Test
-    void everyRowIsHeldAgainstWhatTheProductSays() throws IOException {
+    void everyRowIsCheckedByATest() throws IOException {
         var tests = new StringBuilder();
         try (Stream<Path> files = Files.walk(Repository.root().resolve("lynse-cluster-tests/src/test/java"))) {
             for (Path file : files.filter(file -> file.toString().endsWith(".java")).toList()) {

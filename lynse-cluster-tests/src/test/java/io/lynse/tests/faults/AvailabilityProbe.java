@@ -12,86 +12,86 @@ import java.util.function.Supplier;
 /** Sends requests sequentially over one connection and records when each one succeeds. */
 final class AvailabilityProbe implements AutoCloseable {
 
-    private static final long PAUSE_NANOS = 5_000_000;
+    private static final long REQUEST_INTERVAL_NANOS = 5_000_000;
 
     record Request(String path, Map<String, ?> body) {}
 
-    private final Api door;
+    private final Api api;
     private final Supplier<Request> next;
     private final Thread thread;
-    private final List<Long> answers = new ArrayList<>(); // completion times, from System.nanoTime; guarded by itself
+    private final List<Long> successes = new ArrayList<>(); // completion times, from System.nanoTime; guarded by itself
     private final List<String> failures = new ArrayList<>(); // guarded by successes
     private long longestNanos; // guarded by successes
-    private volatile boolean enough;
+    private volatile boolean stopped;
 
-    AvailabilityProbe(Api door, Supplier<Request> next) {
-        this.door = door;
+    AvailabilityProbe(Api api, Supplier<Request> next) {
+        this.api = api;
         this.next = next;
         this.thread = Thread.ofPlatform().name("client").start(this::run);
     }
 
     private void run() {
-        while (!enough) {
+        while (!stopped) {
             Request request = next.get();
-            long asked = System.nanoTime();
-            String failure = ask(request);
+            long sentAt = System.nanoTime();
+            String failure = send(request);
             long now = System.nanoTime();
-            synchronized (answers) {
-                longestNanos = Math.max(longestNanos, now - asked);
-                if (failure.isEmpty()) answers.add(now);
+            synchronized (successes) {
+                longestNanos = Math.max(longestNanos, now - sentAt);
+                if (failure.isEmpty()) successes.add(now);
                 else failures.add(failure);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(REQUEST_INTERVAL_NANOS);
         }
     }
 
-    private String ask(Request request) {
+    private String send(Request request) {
         try {
-            ApiResponse answer = door.post(request.path(), request.body());
-            return answer.status() == 200 ? "" : answer.toString();
-        } catch (IOException none) {
-            return none.toString();
+            ApiResponse response = api.post(request.path(), request.body());
+            return response.status() == 200 ? "" : response.toString();
+        } catch (IOException noResponse) {
+            return noResponse.toString();
         }
     }
 
     /** Returns the number of successful requests so far. */
-    int answered() {
-        synchronized (answers) {
-            return answers.size();
+    int successCount() {
+        synchronized (successes) {
+            return successes.size();
         }
     }
 
     /** Returns a description of each failed request. */
     List<String> failures() {
-        synchronized (answers) {
+        synchronized (successes) {
             return List.copyOf(failures);
         }
     }
 
     /** Returns the longest time without a successful response between {@code since} and {@code until}, in seconds. */
     double gap(long since, long until) {
-        synchronized (answers) {
+        synchronized (successes) {
             long gap = 0;
             long last = since;
-            for (long answer : answers) {
-                if (answer < since) continue;
-                gap = Math.max(gap, answer - last);
-                last = answer;
+            for (long success : successes) {
+                if (success < since) continue;
+                gap = Math.max(gap, success - last);
+                last = success;
             }
             return Math.max(gap, until - last) / 1e9;
         }
     }
 
     /** Returns the longest request latency, in seconds. */
-    double longest() {
-        synchronized (answers) {
+    double longestLatencySeconds() {
+        synchronized (successes) {
             return longestNanos / 1e9;
         }
     }
 
     @Override
     public void close() {
-        enough = true;
+        stopped = true;
         try {
             thread.join();
         } catch (InterruptedException interrupted) {

@@ -8,10 +8,10 @@ enum CrashWindow {
     /** The entry is only in the primary's log. It must not have been acknowledged, and it is truncated when that member returns. */
     BEFORE_REPLICATION,
     /** The entry is committed, but no coordinator has the response. The new primary must return its cached result and must not apply it again. */
-    BEFORE_ANSWER;
+    BEFORE_RESPONSE;
 
     /** Long enough for every writer to send a request. It is half the replication timeout, after which the primary would remove the replica from the in-sync set and the replica could not be promoted. */
-    static final Duration OPEN = Duration.ofMillis(500);
+    static final Duration OPEN_DURATION = Duration.ofMillis(500);
 
     /** Alternates between the windows for consecutive seeds. */
     static CrashWindow of(long seed) {
@@ -19,11 +19,11 @@ enum CrashWindow {
     }
 
     /** Returns the partition of the primary that holds this window open. */
-    Cut cut(LiveCluster cluster, Member primary) {
-        List<Member> unreached = switch (this) {
+    Partition partition(LiveCluster cluster, Member primary) {
+        List<Member> unreachable = switch (this) {
             case BEFORE_REPLICATION -> cluster.group(cluster.groupOf(primary)).stream().filter(member -> !member.equals(primary)).toList();
-            case BEFORE_ANSWER -> cluster.coordinators();
+            case BEFORE_RESPONSE -> cluster.coordinators();
         };
-        return new Cut(unreached.stream().map(Member::number).toList(), false, Cut.Way.OUT, false);
+        return new Partition(unreachable.stream().map(Member::number).toList(), false, Partition.Direction.OUT, false);
     }
 }

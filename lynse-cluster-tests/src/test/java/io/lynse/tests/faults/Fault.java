@@ -11,16 +11,16 @@ import java.util.stream.IntStream;
  * One temporary fault.
  *
  * @param afterMillis the delay since the start of the previous fault; faults can overlap
- * @param chance the seed for the remaining choices, such as the shape of a partition
+ * @param seed the seed for the remaining choices, such as the shape of a partition
  */
-record Fault(Kind kind, Victim victim, long afterMillis, long lastsMillis, long chance) {
+record Fault(Kind kind, Victim victim, long afterMillis, long durationMillis, long seed) {
 
     enum Kind {
         /** SIGKILL, followed by a restart on the same disk. */
         KILL(200, 5_000),
         /** SIGSTOP and SIGCONT. */
         PAUSE(300, 8_000),
-        /** A network partition; see {@link Cut}. */
+        /** A network partition; see {@link Partition}. */
         PARTITION(500, 8_000),
         FULL_DISK(1_000, 6_000),
         /** The disk stalls briefly and repeatedly. */
@@ -30,12 +30,12 @@ record Fault(Kind kind, Victim victim, long afterMillis, long lastsMillis, long 
         /** The wall clock jumps forward or back, and is restored afterwards. */
         CLOCK_JUMP(500, 8_000);
 
-        private final int least;
-        private final int most;
+        private final int minMillis;
+        private final int maxMillis;
 
-        Kind(int leastMillis, int mostMillis) {
-            this.least = leastMillis;
-            this.most = mostMillis;
+        Kind(int minMillis, int maxMillis) {
+            this.minMillis = minMillis;
+            this.maxMillis = maxMillis;
         }
 
         private List<Victim> victims(long seed, Random random) {
@@ -78,17 +78,17 @@ record Fault(Kind kind, Victim victim, long afterMillis, long lastsMillis, long 
      */
     static List<Fault> plan(long seed, Set<Kind> possible, long lengthMillis) {
         var random = new Random(seed);
-        var dealt = new ArrayList<Fault>();
+        var faults = new ArrayList<Fault>();
         for (Kind kind : Kind.values()) {
             if (!possible.contains(kind)) continue;
-            for (Victim victim : kind.victims(seed, random)) dealt.add(new Fault(kind, victim, 0, random.nextInt(kind.least, kind.most), random.nextLong()));
+            for (Victim victim : kind.victims(seed, random)) faults.add(new Fault(kind, victim, 0, random.nextInt(kind.minMillis, kind.maxMillis), random.nextLong()));
         }
-        Collections.shuffle(dealt, random);
-        long between = lengthMillis / dealt.size();
-        return IntStream.range(0, dealt.size()).mapToObj(i -> dealt.get(i).after(random.nextLong(between / 2, between + between / 2))).toList();
+        Collections.shuffle(faults, random);
+        long intervalMillis = lengthMillis / faults.size();
+        return IntStream.range(0, faults.size()).mapToObj(i -> faults.get(i).after(random.nextLong(intervalMillis / 2, intervalMillis + intervalMillis / 2))).toList();
     }
 
     private Fault after(long millis) {
-        return new Fault(kind, victim, millis, lastsMillis, chance);
+        return new Fault(kind, victim, millis, durationMillis, seed);
     }
 }

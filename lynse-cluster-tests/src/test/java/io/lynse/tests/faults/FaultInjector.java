@@ -20,41 +20,41 @@ import java.util.concurrent.TimeUnit;
 final class FaultInjector {
 
     /** Longer than any other fault plus an election, so that a victim becomes available in time. */
-    private static final Duration PATIENCE = Duration.ofSeconds(45);
-    private static final Duration PROMOTION_MOST = Duration.ofSeconds(15);
-    private static final long AGAIN_MILLIS = 100;
-    private static final int JUMP_SECONDS_MOST = 3_600;
+    private static final Duration VICTIM_TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(15);
+    private static final long POLL_MILLIS = 100;
+    private static final int JUMP_SECONDS_MAX = 3_600;
 
-    private interface Lasting {
+    private interface FaultAction {
         void run() throws IOException, InterruptedException;
     }
 
-    private final Machine machine;
+    private final FaultEnvironment environment;
     private final LiveCluster cluster;
-    private final Set<Member> ailing = new HashSet<>(); // one fault per node at a time, because a paused process or one with a stuck disk cannot be killed
-    private final List<String> told = Collections.synchronizedList(new ArrayList<>());
-    private final List<String> wrong = Collections.synchronizedList(new ArrayList<>());
-    private final long begun = System.nanoTime();
+    private final Set<Member> affected = new HashSet<>(); // one fault per node at a time, because a paused process or one with a stuck disk cannot be killed
+    private final List<String> history = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> errors = Collections.synchronizedList(new ArrayList<>());
+    private final long startNanos = System.nanoTime();
 
-    FaultInjector(Machine machine, LiveCluster cluster) {
-        this.machine = machine;
+    FaultInjector(FaultEnvironment environment, LiveCluster cluster) {
+        this.environment = environment;
         this.cluster = cluster;
     }
 
     /** Injects the faults and returns when the last one has ended. */
-    void carryOut(List<Fault> plan) throws InterruptedException {
+    void injectAll(List<Fault> plan) throws InterruptedException {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
             for (Fault fault : plan) {
                 TimeUnit.MILLISECONDS.sleep(fault.afterMillis());
                 running.add(threads.submit(() -> {
-                    befall(fault);
+                    inject(fault);
                     return null;
                 }));
             }
-            for (Future<?> one : running) one.get();
+            for (Future<?> injection : running) injection.get();
         } catch (ExecutionException failed) {
-            throw new AssertionError("failed to inject a fault; history so far:\n" + String.join("\n", told), failed.getCause());
+            throw new AssertionError("failed to inject a fault; history so far:\n" + String.join("\n", history), failed.getCause());
         }
     }
 
@@ -66,35 +66,35 @@ final class FaultInjector {
     boolean killPrimary(CrashWindow window, Random random) throws IOException, InterruptedException {
         List<Member> primaries = primaries();
         Member primary = primaries.get(random.nextInt(primaries.size()));
-        machine.network().cut(primary.number(), window.cut(cluster, primary));
-        Thread.sleep(CrashWindow.OPEN);
-        tell(primary, Victim.PRIMARY, "is killed " + window);
+        environment.network().partition(primary.number(), window.partition(cluster, primary));
+        Thread.sleep(CrashWindow.OPEN_DURATION);
+        log(primary, Victim.PRIMARY, "is killed " + window);
         primary.node().kill();
-        boolean replaced = awaitSuccessor(primary);
-        machine.network().heal(primary.number()); // not earlier, because the kernel keeps sending the dead process's buffered data
+        boolean replaced = awaitPromotion(primary);
+        environment.network().heal(primary.number()); // not earlier, because the kernel keeps sending the dead process's buffered data
         restart(primary, Victim.PRIMARY);
         return replaced;
     }
 
-    private boolean awaitSuccessor(Member primary) throws InterruptedException {
-        for (double end = seconds() + PROMOTION_MOST.toSeconds(); seconds() < end; TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS)) {
+    private boolean awaitPromotion(Member primary) throws InterruptedException {
+        for (double end = elapsedSeconds() + PROMOTION_TIMEOUT.toSeconds(); elapsedSeconds() < end; TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
             if (!primaries().contains(primary)) return true;
         }
         return false;
     }
 
     private List<Member> primaries() {
-        return await().atMost(PATIENCE).until(() -> cluster.are(Victim.PRIMARY), known -> !known.isEmpty());
+        return await().atMost(VICTIM_TIMEOUT).until(() -> cluster.withRole(Victim.PRIMARY), known -> !known.isEmpty());
     }
 
     /** Returns the history of injected faults, one line per event. */
-    List<String> told() {
-        return copy(told);
+    List<String> history() {
+        return copy(history);
     }
 
     /** Returns the faults that could not be injected and the nodes that exited unexpectedly. Empty for a valid run. */
-    List<String> wrong() {
-        return copy(wrong);
+    List<String> errors() {
+        return copy(errors);
     }
 
     private static List<String> copy(List<String> lines) {
@@ -103,105 +103,105 @@ final class FaultInjector {
         }
     }
 
-    private void befall(Fault fault) throws IOException, InterruptedException {
-        var random = new Random(fault.chance());
-        for (double end = seconds() + PATIENCE.toSeconds(); seconds() < end; TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS)) {
-            List<Member> candidates = new ArrayList<>(cluster.are(fault.victim()));
+    private void inject(Fault fault) throws IOException, InterruptedException {
+        var random = new Random(fault.seed());
+        for (double end = elapsedSeconds() + VICTIM_TIMEOUT.toSeconds(); elapsedSeconds() < end; TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+            List<Member> candidates = new ArrayList<>(cluster.withRole(fault.victim()));
             Collections.shuffle(candidates, random);
             for (Member member : candidates) {
                 if (!claim(member)) continue;
                 try {
-                    befall(fault, member, random);
+                    inject(fault, member, random);
                 } finally {
                     release(member);
                 }
                 return;
             }
         }
-        wrong.add("%8.3f s  %s found no healthy %s".formatted(seconds(), fault.kind(), fault.victim()));
+        errors.add("%8.3f s  %s found no healthy %s".formatted(elapsedSeconds(), fault.kind(), fault.victim()));
     }
 
     private boolean claim(Member member) {
-        synchronized (ailing) {
-            return ailing.add(member);
+        synchronized (affected) {
+            return affected.add(member);
         }
     }
 
     private void release(Member member) {
-        synchronized (ailing) {
-            ailing.remove(member);
+        synchronized (affected) {
+            affected.remove(member);
         }
     }
 
-    private void befall(Fault fault, Member member, Random random) throws IOException, InterruptedException {
-        if (!member.node().isAlive()) wrong.add("%8.3f s  %s exited unexpectedly".formatted(seconds(), member.node().name()));
-        Duration lasts = Duration.ofMillis(fault.lastsMillis());
+    private void inject(Fault fault, Member member, Random random) throws IOException, InterruptedException {
+        if (!member.node().isAlive()) errors.add("%8.3f s  %s exited unexpectedly".formatted(elapsedSeconds(), member.node().name()));
+        Duration duration = Duration.ofMillis(fault.durationMillis());
         Victim victim = fault.victim();
         switch (fault.kind()) {
             case KILL -> {
-                tell(member, victim, "is killed");
+                log(member, victim, "is killed");
                 member.node().kill();
-                Thread.sleep(lasts);
+                Thread.sleep(duration);
                 restart(member, victim);
             }
-            case PAUSE -> during(member, victim, "is paused", lasts, member.node()::pause, member.node()::resume);
+            case PAUSE -> injectFor(member, victim, "is paused", duration, member.node()::pause, member.node()::resume);
             case PARTITION -> {
-                Cut cut = cut(member, random);
-                during(member, victim, "is partitioned: " + cut, lasts, () -> machine.network().cut(member.number(), cut), () -> machine.network().heal(member.number()));
+                Partition partition = cut(member, random);
+                injectFor(member, victim, "is partitioned: " + partition, duration, () -> environment.network().partition(member.number(), partition), () -> environment.network().heal(member.number()));
             }
-            case FULL_DISK -> during(member, victim, "has a full disk", lasts, member.disk()::fill, member.disk()::empty);
-            case STUCK_DISK -> during(member, victim, "has a stuck disk", lasts, member.disk()::freeze, member.disk()::thaw);
+            case FULL_DISK -> injectFor(member, victim, "has a full disk", duration, member.disk()::exhaustSpace, member.disk()::freeSpace);
+            case STUCK_DISK -> injectFor(member, victim, "has a stuck disk", duration, member.disk()::freeze, member.disk()::thaw);
             case SLOW_DISK -> {
-                tell(member, victim, "has a slow disk");
-                member.disk().slow(lasts);
-                tell(member, victim, "no longer has a slow disk");
+                log(member, victim, "has a slow disk");
+                member.disk().slowDown(duration);
+                log(member, victim, "no longer has a slow disk");
             }
             case CLOCK_JUMP -> {
-                Duration ahead = Duration.ofSeconds(random.nextInt(-JUMP_SECONDS_MOST, JUMP_SECONDS_MOST));
-                during(member, victim, "has a clock that is off by " + ahead, lasts, () -> member.clock().set(ahead), () -> member.clock().set(Duration.ZERO));
+                Duration offset = Duration.ofSeconds(random.nextInt(-JUMP_SECONDS_MAX, JUMP_SECONDS_MAX));
+                injectFor(member, victim, "has a clock that is off by " + offset, duration, () -> member.clock().set(offset), () -> member.clock().set(Duration.ZERO));
             }
         }
     }
 
     private void restart(Member member, Victim victim) throws IOException {
-        tell(member, victim, "starts");
+        log(member, victim, "starts");
         member.node().start().awaitReady();
-        tell(member, victim, "is up");
+        log(member, victim, "is up");
     }
 
-    private void during(Member member, Victim victim, String what, Duration lasts, Lasting begin, Lasting end) throws IOException, InterruptedException {
-        tell(member, victim, what);
+    private void injectFor(Member member, Victim victim, String description, Duration duration, FaultAction begin, FaultAction end) throws IOException, InterruptedException {
+        log(member, victim, description);
         begin.run();
         try {
-            Thread.sleep(lasts);
+            Thread.sleep(duration);
         } finally {
             end.run();
         }
-        tell(member, victim, "recovered from: " + what);
+        log(member, victim, "recovered from: " + description);
     }
 
     /** Chooses a partition: from all nodes and clients, from all nodes only, from its own group, from all nodes of its own kind, or from all nodes of the other kind. */
-    private Cut cut(Member member, Random random) {
-        boolean coordinates = cluster.coordinators().contains(member);
-        List<Member> same = coordinates ? cluster.coordinators() : cluster.shards();
-        List<Member> group = coordinates ? same : cluster.group(cluster.groupOf(member));
+    private Partition cut(Member member, Random random) {
+        boolean isCoordinator = cluster.coordinators().contains(member);
+        List<Member> sameKind = isCoordinator ? cluster.coordinators() : cluster.shards();
+        List<Member> group = isCoordinator ? sameKind : cluster.group(cluster.groupOf(member));
         int shape = random.nextInt(5);
         List<Member> others = new ArrayList<>(switch (shape) {
             case 0, 1 -> cluster.members();
             case 2 -> group;
-            case 3 -> same;
-            default -> coordinates ? cluster.shards() : cluster.coordinators();
+            case 3 -> sameKind;
+            default -> isCoordinator ? cluster.shards() : cluster.coordinators();
         });
         others.remove(member);
-        Cut.Way way = Cut.Way.values()[random.nextInt(Cut.Way.values().length)];
-        return new Cut(others.stream().map(Member::number).toList(), shape == 0, way, random.nextBoolean());
+        Partition.Direction direction = Partition.Direction.values()[random.nextInt(Partition.Direction.values().length)];
+        return new Partition(others.stream().map(Member::number).toList(), shape == 0, direction, random.nextBoolean());
     }
 
-    private double seconds() {
-        return (System.nanoTime() - begun) / 1e9;
+    private double elapsedSeconds() {
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    private void tell(Member member, Victim victim, String what) {
-        told.add("%8.3f s  %s (%s) %s".formatted(seconds(), member.node().name(), victim, what));
+    private void log(Member member, Victim victim, String description) {
+        history.add("%8.3f s  %s (%s) %s".formatted(elapsedSeconds(), member.node().name(), victim, description));
     }
 }

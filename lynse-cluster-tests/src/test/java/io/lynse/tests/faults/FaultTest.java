@@ -38,7 +38,7 @@ class FaultTest {
     }
 
     @Test
-    void onlyNodesThatKeepRowsHaveDiskFaults() {
+    void onlyShardNodesHaveDiskFaults() {
         for (long seed = 0; seed < 100; seed++) {
             List<Fault> disks = Fault.plan(seed, ALL, MINUTE).stream().filter(fault -> DISKS.contains(fault.kind())).toList();
             assertThat(disks).extracting(Fault::victim).doesNotContain(Victim.LEADING_COORDINATOR, Victim.STANDBY_COORDINATOR);
@@ -46,12 +46,12 @@ class FaultTest {
     }
 
     @Test
-    void aSeedIsOnePlan() {
+    void planIsDeterminedBySeed() {
         assertThat(Fault.plan(7, ALL, MINUTE)).isEqualTo(Fault.plan(7, ALL, MINUTE)).isNotEqualTo(Fault.plan(9, ALL, MINUTE));
     }
 
     @Test
-    void aPlanIsAboutAsLongAsAskedFor() {
+    void planHasRoughlyTheRequestedLength() {
         for (long seed = 0; seed < 100; seed++) {
             assertThat(Fault.plan(seed, ALL, MINUTE).stream().mapToLong(Fault::afterMillis).sum()).isBetween(MINUTE / 2, MINUTE + MINUTE / 2);
         }

@@ -19,26 +19,26 @@ import org.junit.jupiter.api.Test;
 class FaultsRun {
 
     private static final int RUNS = Integer.getInteger("lynse.runs", 1);
-    private static final long FIRST = Long.getLong("lynse.seed", 1);
-    private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("lynse.seconds", 60));
+    private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
+    private static final Duration RUN_DURATION = Duration.ofSeconds(Integer.getInteger("lynse.seconds", 60));
     /** Verification reads all rows in one request, so the result limit is disabled. */
-    private static final List<String> COORDINATORS = List.of("--request-timeout-secs", "10", "--max-top-k", "0");
+    private static final List<String> COORDINATOR_FLAGS = List.of("--request-timeout-secs", "10", "--max-top-k", "0");
     private static final boolean CI = "true".equals(System.getenv("CI"));
 
     @Test
     void nothingAcknowledgedIsLost() throws Exception {
         int passed = 0;
-        long seed = FIRST;
-        while (seed < FIRST + RUNS) {
-            Path folder = folder(seed);
-            try (var machine = new Machine(folder, LiveCluster.NODES); var cluster = new LiveCluster(machine, folder, Member.SMALL_JVM, COORDINATORS)) {
-                machine.skipped().forEach((kind, reason) -> System.out.println("skipped: " + kind + ": " + reason));
-                if (CI) assertThat(machine.skipped()).as("faults that this machine does not support, although CI=true requires all").isEmpty();
+        long seed = FIRST_SEED;
+        while (seed < FIRST_SEED + RUNS) {
+            Path directory = directory(seed);
+            try (var environment = new FaultEnvironment(directory, LiveCluster.NODES); var cluster = new LiveCluster(environment, directory, Member.SMALL_JVM, COORDINATOR_FLAGS)) {
+                environment.skippedFaults().forEach((kind, reason) -> System.out.println("skipped: " + kind + ": " + reason));
+                if (CI) assertThat(environment.skippedFaults()).as("faults that this machine does not support, although CI=true requires all").isEmpty();
                 cluster.start();
-                boolean well = true;
-                for (; well && seed < FIRST + RUNS; seed++) {
-                    well = passes(machine, cluster, seed, folder);
-                    if (well) passed++;
+                boolean lastPassed = true;
+                for (; lastPassed && seed < FIRST_SEED + RUNS; seed++) {
+                    lastPassed = passes(environment, cluster, seed, directory);
+                    if (lastPassed) passed++;
                 }
             }
         }
@@ -46,18 +46,18 @@ class FaultsRun {
         assertThat(passed).isEqualTo(RUNS);
     }
 
-    private static Path folder(long seed) throws IOException {
+    private static Path directory(long seed) throws IOException {
         String name = "faults-" + seed;
-        Disk.unmountBelow(Repository.root().resolve("lynse-cluster-tests/target/processes").resolve(name));
-        return Repository.freshFolder(name);
+        LoopDisk.unmountBelow(Repository.root().resolve("lynse-cluster-tests/target/processes").resolve(name));
+        return Repository.freshDirectory(name);
     }
 
-    private static boolean passes(Machine machine, LiveCluster cluster, long seed, Path folder) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
-        FaultTrial.Verdict verdict = new FaultTrial(machine, cluster, seed).run(LENGTH);
-        System.out.printf("seed %d: %s; %.0f s%n", seed, verdict.summary(), (System.nanoTime() - begun) / 1e9);
-        Files.write(folder.resolve("run-" + seed + ".txt"), Stream.of(List.of(verdict.summary()), verdict.faults(), verdict.broken()).flatMap(List::stream).toList());
-        verdict.broken().forEach(broken -> System.out.println("seed " + seed + ": " + broken));
-        return verdict.broken().isEmpty();
+    private static boolean passes(FaultEnvironment environment, LiveCluster cluster, long seed, Path directory) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        FaultTrial.Result verdict = new FaultTrial(environment, cluster, seed).run(RUN_DURATION);
+        System.out.printf("seed %d: %s; %.0f s%n", seed, verdict.summary(), (System.nanoTime() - start) / 1e9);
+        Files.write(directory.resolve("run-" + seed + ".txt"), Stream.of(List.of(verdict.summary()), verdict.faults(), verdict.violations()).flatMap(List::stream).toList());
+        verdict.violations().forEach(violation -> System.out.println("seed " + seed + ": " + violation));
+        return verdict.violations().isEmpty();
     }
 }

@@ -27,7 +27,7 @@ final class LiveCluster implements AutoCloseable {
     static final int COORDINATORS = 2;
     static final int NODES = GROUPS * GROUP_SIZE + COORDINATORS;
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     private final Cluster cluster;
     private final List<Member> shards = new ArrayList<>();
@@ -39,11 +39,11 @@ final class LiveCluster implements AutoCloseable {
      * @param jvm the JVM options of every node; see {@link Member}
      * @param coordinatorFlags additional flags for the coordinators
      */
-    LiveCluster(Machine machine, Path folder, String jvm, List<String> coordinatorFlags) throws IOException {
+    LiveCluster(FaultEnvironment environment, Path directory, String jvm, List<String> coordinatorFlags) throws IOException {
         // Verification reads all rows of every member in one request.
-        ClusterBuilder builder = Cluster.builder(folder).shardFlags("--max-top-k", "0")
+        ClusterBuilder builder = Cluster.builder(directory).shardFlags("--max-top-k", "0")
                 .coordinatorFlags(coordinatorFlags.toArray(String[]::new))
-                .places(machine::places);
+                .places(environment::nodeAddresses);
         var names = new ArrayList<String>();
         for (int group = 0; group < GROUPS; group++) {
             List<String> members = lettered("sg" + group, GROUP_SIZE);
@@ -54,9 +54,9 @@ final class LiveCluster implements AutoCloseable {
         builder.coordinators(coordinatorNames.toArray(String[]::new));
         names.addAll(coordinatorNames);
         var clocks = new HashMap<String, @Nullable WallClock>();
-        for (String name : names) clocks.put(name, machine.clock(name));
-        cluster = builder.customize(names, node -> node.in(Member.environment(jvm, clocks.get(node.name())))).build();
-        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, machine.disk(node.dataFolder()), clocks.get(node.name())));
+        for (String name : names) clocks.put(name, environment.clock(name));
+        cluster = builder.customize(names, node -> node.withEnvironment(Member.environment(jvm, clocks.get(node.name())))).build();
+        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, environment.disk(node.dataDirectory()), clocks.get(node.name())));
         for (Node node : cluster.coordinators()) coordinators.add(new Member(shards.size() + coordinators.size(), node, null, clocks.get(node.name())));
     }
 
@@ -91,59 +91,59 @@ final class LiveCluster implements AutoCloseable {
     // ---- roles, as reported by any coordinator that responds
 
     /** Returns the nodes that currently have the role, or an empty list if that is unknown. */
-    List<Member> are(Fault.Victim kind) {
-        return switch (kind) {
-            case PRIMARY -> at(groups(group -> List.of(group.path("primary"))));
-            case REPLICA -> at(groups(group -> group.path("replicas").valueStream().map(replica -> replica.path("uri")).toList()));
-            case METADATA_OWNER -> at(metadata().path("owners").valueStream().map(owner -> owner.path("uri")).toList());
-            case RAFT_LEADER -> at(List.of(metadata().path("leader")));
-            case LEADING_COORDINATOR -> coordinators.stream().filter(this::leads).toList();
-            case STANDBY_COORDINATOR -> coordinators.stream().filter(member -> !leads(member)).toList();
+    List<Member> withRole(Fault.Victim role) {
+        return switch (role) {
+            case PRIMARY -> shardsAt(groups(group -> List.of(group.path("primary"))));
+            case REPLICA -> shardsAt(groups(group -> group.path("replicas").valueStream().map(replica -> replica.path("uri")).toList()));
+            case METADATA_OWNER -> shardsAt(metadata().path("owners").valueStream().map(owner -> owner.path("uri")).toList());
+            case RAFT_LEADER -> shardsAt(List.of(metadata().path("leader")));
+            case LEADING_COORDINATOR -> coordinators.stream().filter(this::isLeader).toList();
+            case STANDBY_COORDINATOR -> coordinators.stream().filter(member -> !isLeader(member)).toList();
         };
     }
 
     /** Waits for a leading coordinator and returns it. */
     Member leader() {
-        return await().atMost(Duration.ofMinutes(5)).until(() -> are(Fault.Victim.LEADING_COORDINATOR), those -> !those.isEmpty()).getFirst();
+        return await().atMost(Duration.ofMinutes(5)).until(() -> withRole(Fault.Victim.LEADING_COORDINATOR), found -> !found.isEmpty()).getFirst();
     }
 
     /** Returns a primary that suits the outage. If it must be the Raft leader, a switchover first makes the Raft leader the primary of its group. */
-    Member primary(Outage outage, Duration patience) {
-        return await().atMost(patience).ignoreExceptions().until(() -> {
-            List<Member> primaries = are(Fault.Victim.PRIMARY);
-            Member leads = are(Fault.Victim.RAFT_LEADER).getFirst();
-            if (outage.suits(true) && !primaries.contains(leads)) {
-                leader().node().api().post("/cluster/switchover", Map.of("group", "sg" + groupOf(leads), "to", leads.node().uri()));
+    Member primary(Outage outage, Duration timeout) {
+        return await().atMost(timeout).ignoreExceptions().until(() -> {
+            List<Member> primaries = withRole(Fault.Victim.PRIMARY);
+            Member raftLeader = withRole(Fault.Victim.RAFT_LEADER).getFirst();
+            if (outage.appliesTo(true) && !primaries.contains(raftLeader)) {
+                leader().node().api().post("/cluster/switchover", Map.of("group", "sg" + groupOf(raftLeader), "to", raftLeader.node().uri()));
                 return List.<Member>of();
             }
-            return primaries.stream().filter(primary -> outage.suits(primary.equals(leads))).toList();
-        }, those -> !those.isEmpty()).getFirst();
+            return primaries.stream().filter(primary -> outage.appliesTo(primary.equals(raftLeader))).toList();
+        }, found -> !found.isEmpty()).getFirst();
     }
 
-    private List<Member> at(List<JsonNode> uris) {
+    private List<Member> shardsAt(List<JsonNode> uris) {
         return shards.stream().filter(member -> uris.stream().anyMatch(uri -> uri.asString("").equals(member.node().uri()))).toList();
     }
 
     private List<JsonNode> groups(Function<JsonNode, List<JsonNode>> uris) {
-        return ask("/cluster_info?tables=false").path("shard_groups").valueStream().flatMap(group -> uris.apply(group).stream()).toList();
+        return fetchFromAnyCoordinator("/cluster_info?tables=false").path("shard_groups").valueStream().flatMap(group -> uris.apply(group).stream()).toList();
     }
 
     private JsonNode metadata() {
-        return ask("/coordinator_status").path("metadata");
+        return fetchFromAnyCoordinator("/coordinator_status").path("metadata");
     }
 
-    private boolean leads(Member coordinator) {
-        return look(coordinator, "/coordinator_status").map(status -> status.path("leads").asBoolean(false)).orElse(false);
+    private boolean isLeader(Member coordinator) {
+        return fetchStatus(coordinator, "/coordinator_status").map(status -> status.path("leads").asBoolean(false)).orElse(false);
     }
 
-    private JsonNode ask(String page) {
-        return coordinators.stream().map(coordinator -> look(coordinator, page)).flatMap(Optional::stream).findFirst().orElse(MissingNode.getInstance());
+    private JsonNode fetchFromAnyCoordinator(String path) {
+        return coordinators.stream().map(coordinator -> fetchStatus(coordinator, path)).flatMap(Optional::stream).findFirst().orElse(MissingNode.getInstance());
     }
 
-    private static Optional<JsonNode> look(Member coordinator, String page) {
+    private static Optional<JsonNode> fetchStatus(Member coordinator, String path) {
         try {
-            return Optional.of(coordinator.node().api().withTimeout(LOOK).get(page)).filter(answer -> answer.status() == 200).map(answer -> answer.params());
-        } catch (IOException silent) {
+            return Optional.of(coordinator.node().api().withTimeout(STATUS_TIMEOUT).get(path)).filter(response -> response.status() == 200).map(response -> response.params());
+        } catch (IOException unresponsive) {
             return Optional.empty();
         }
     }
@@ -151,20 +151,20 @@ final class LiveCluster implements AutoCloseable {
     // ---- health
 
     /** Returns the current health problems. The list is empty when every node responds and every member is in sync. */
-    List<String> troubles() {
-        var troubles = new ArrayList<String>();
+    List<String> healthProblems() {
+        var healthProblems = new ArrayList<String>();
         for (Member coordinator : coordinators) {
-            JsonNode info = look(coordinator, "/cluster_info?tables=false").orElse(MissingNode.getInstance());
-            if (info.isMissingNode()) troubles.add(coordinator.node().name() + " does not respond");
-            info.path("degraded_reasons").forEach(reason -> troubles.add(reason.asString()));
+            JsonNode info = fetchStatus(coordinator, "/cluster_info?tables=false").orElse(MissingNode.getInstance());
+            if (info.isMissingNode()) healthProblems.add(coordinator.node().name() + " does not respond");
+            info.path("degraded_reasons").forEach(reason -> healthProblems.add(reason.asString()));
             for (JsonNode group : info.path("shard_groups")) {
                 for (JsonNode replica : group.path("replicas")) {
-                    if (!replica.path("state").asString().equals("active")) troubles.add(replica.path("uri").asString() + " is " + replica.path("state").asString());
+                    if (!replica.path("state").asString().equals("active")) healthProblems.add(replica.path("uri").asString() + " is " + replica.path("state").asString());
                 }
             }
         }
-        if (coordinators.stream().filter(this::leads).count() != 1) troubles.add("there is not exactly one leading coordinator");
-        return troubles;
+        if (coordinators.stream().filter(this::isLeader).count() != 1) healthProblems.add("there is not exactly one leading coordinator");
+        return healthProblems;
     }
 
     // ---- data placement

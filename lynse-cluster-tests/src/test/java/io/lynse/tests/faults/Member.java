@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param disk its own disk, or null if it uses the host's disk or stores no data
  * @param clock its own clock, or null if it uses the host's clock
  */
-record Member(int number, Node node, @Nullable Disk disk, @Nullable WallClock clock) implements AutoCloseable {
+record Member(int number, Node node, @Nullable LoopDisk disk, @Nullable WallClock clock) implements AutoCloseable {
 
     /** JVM options for fault runs, in which many nodes share a machine and nothing is timed. */
-    static final String SMALL_JVM = LynseProcess.SHORT_LIVED + " -Xmx192m";
+    static final String SMALL_JVM = LynseProcess.FAST_START_OPTIONS + " -Xmx192m";
     /** No JVM options other than the defaults of {@code bin/lynse}. */
     static final String SERVER_JVM = "";
 
@@ -30,7 +30,7 @@ record Member(int number, Node node, @Nullable Disk disk, @Nullable WallClock cl
     }
 
     @Override
-    public Disk disk() {
+    public LoopDisk disk() {
         return Objects.requireNonNull(disk, () -> node.name() + " has no disk of its own");
     }
 

@@ -26,12 +26,12 @@ enum Outage {
     STUCK_RAFT_LEADER("stuck disk of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 4.5),
     FULL_DISK("full disk of a primary", Fault.Victim.PRIMARY, 4.5);
 
-    private final String text;
+    private final String description;
     private final Fault.Victim victim;
     private final double gapMaxSeconds;
 
-    Outage(String text, Fault.Victim victim, double gapMaxSeconds) {
-        this.text = text;
+    Outage(String description, Fault.Victim victim, double gapMaxSeconds) {
+        this.description = description;
         this.victim = victim;
         this.gapMaxSeconds = gapMaxSeconds;
     }
@@ -47,26 +47,26 @@ enum Outage {
     }
 
     /** Returns whether the node needs a disk that can be frozen and filled. */
-    boolean befallsDisk() {
+    boolean affectsDisk() {
         return this == STUCK_DISK || this == STUCK_RAFT_LEADER || this == FULL_DISK;
     }
 
-    boolean befallsCoordinator() {
+    boolean affectsCoordinator() {
         return victim == Fault.Victim.LEADING_COORDINATOR || victim == Fault.Victim.STANDBY_COORDINATOR;
     }
 
     /** Returns whether the clients use the standby coordinator in a round, counted from 0. Rounds alternate, unless the outage leaves only one coordinator. */
-    boolean goesByStandby(int time) {
-        return befallsCoordinator() ? victim == Fault.Victim.LEADING_COORDINATOR : time % 2 == 1;
+    boolean usesStandby(int round) {
+        return affectsCoordinator() ? victim == Fault.Victim.LEADING_COORDINATOR : round % 2 == 1;
     }
 
     /**
      * Returns whether a primary can be the victim of this outage.
      *
-     * @param leads whether that primary is also the Raft leader
+     * @param isRaftLeader whether that primary is also the Raft leader
      */
-    boolean suits(boolean leads) {
-        return leads == (victim == Fault.Victim.RAFT_LEADER);
+    boolean appliesTo(boolean isRaftLeader) {
+        return isRaftLeader == (victim == Fault.Victim.RAFT_LEADER);
     }
 
     void begin(LiveCluster cluster, Member victim, String group) throws IOException {
@@ -75,7 +75,7 @@ enum Outage {
             case STOPPED_PRIMARY, STOPPED_RAFT_LEADER -> victim.node().pause();
             case TERMINATED_PRIMARY, TERMINATED_RAFT_LEADER -> victim.node().stop();
             case STUCK_DISK, STUCK_RAFT_LEADER -> victim.disk().freeze();
-            case FULL_DISK -> victim.disk().fill();
+            case FULL_DISK -> victim.disk().exhaustSpace();
             case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> cluster.leader().node().api().call("/cluster/switchover", Map.of("group", group));
         }
     }
@@ -84,28 +84,28 @@ enum Outage {
         switch (this) {
             case STOPPED_PRIMARY, STOPPED_RAFT_LEADER -> victim.node().resume();
             case STUCK_DISK, STUCK_RAFT_LEADER -> victim.disk().thaw();
-            case FULL_DISK -> victim.disk().empty();
+            case FULL_DISK -> victim.disk().freeSpace();
             case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> {} // the old primary becomes a replica automatically
             default -> victim.node().start().awaitReady();
         }
     }
 
     static List<Outage> ofProcesses() {
-        return chosen().filter(outage -> !outage.befallsDisk()).toList();
+        return selected().filter(outage -> !outage.affectsDisk()).toList();
     }
 
     static List<Outage> ofDisks() {
-        return chosen().filter(Outage::befallsDisk).toList();
+        return selected().filter(Outage::affectsDisk).toList();
     }
 
     /** Returns the outages selected with {@code -Dlynse.outages=KILLED_PRIMARY,STOPPED_PRIMARY}, or all by default. */
-    private static Stream<Outage> chosen() {
+    private static Stream<Outage> selected() {
         String names = System.getProperty("lynse.outages", "");
         return names.isEmpty() ? Stream.of(values()) : Stream.of(names.split(",")).map(Outage::valueOf);
     }
 
     @Override
     public String toString() {
-        return text;
+        return description;
     }
 }

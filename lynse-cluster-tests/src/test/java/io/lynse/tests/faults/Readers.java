@@ -3,7 +3,7 @@ package io.lynse.tests.faults;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.ledger.Ledger;
-import io.lynse.tests.ledger.Ledger.Reading;
+import io.lynse.tests.ledger.Ledger.PendingRead;
 import io.lynse.tests.ledger.LedgerProblem;
 import io.lynse.tests.ledger.ObservedRow;
 import java.io.IOException;
@@ -28,66 +28,66 @@ final class Readers implements AutoCloseable {
 
     private final Map<String, Object> collection;
     private final Ledger ledger;
-    private final Duration pause;
+    private final Duration interval;
     private final List<Thread> threads = new ArrayList<>();
     private final ConcurrentLinkedQueue<LedgerProblem> problems = new ConcurrentLinkedQueue<>();
-    private final AtomicLong answered = new AtomicLong();
-    private final AtomicLong failed = new AtomicLong();
-    private final AtomicLong strong = new AtomicLong();
-    private final AtomicLong spread = new AtomicLong();
-    private final AtomicLong older = new AtomicLong();
-    private volatile boolean enough;
+    private final AtomicLong successCount = new AtomicLong();
+    private final AtomicLong failureCount = new AtomicLong();
+    private final AtomicLong strongCount = new AtomicLong();
+    private final AtomicLong anyMemberCount = new AtomicLong();
+    private final AtomicLong staleCount = new AtomicLong();
+    private volatile boolean stopped;
 
-    private Readers(Map<String, Object> collection, Ledger ledger, Duration pause) {
+    private Readers(Map<String, Object> collection, Ledger ledger, Duration interval) {
         this.collection = collection;
         this.ledger = ledger;
-        this.pause = pause;
+        this.interval = interval;
     }
 
-    static Readers start(List<Api> doors, Map<String, Object> collection, Ledger ledger, Duration pause, long seed) {
-        var readers = new Readers(collection, ledger, pause);
-        for (Api door : doors) {
+    static Readers start(List<Api> endpoints, Map<String, Object> collection, Ledger ledger, Duration interval, long seed) {
+        var readers = new Readers(collection, ledger, interval);
+        for (Api endpoint : endpoints) {
             var random = new Random(seed + readers.threads.size());
-            readers.threads.add(Thread.ofPlatform().name("reader-" + readers.threads.size()).start(() -> readers.run(door, random)));
+            readers.threads.add(Thread.ofPlatform().name("reader-" + readers.threads.size()).start(() -> readers.run(endpoint, random)));
         }
         return readers;
     }
 
-    private void run(Api door, Random random) {
-        while (!enough) {
-            ledger.begin(random).ifPresent(reading -> read(door, reading, random.nextBoolean(), random.nextBoolean()));
-            LockSupport.parkNanos(pause.toNanos());
+    private void run(Api endpoint, Random random) {
+        while (!stopped) {
+            ledger.beginRead(random).ifPresent(pendingRead -> read(endpoint, pendingRead, random.nextBoolean(), random.nextBoolean()));
+            LockSupport.parkNanos(interval.toNanos());
         }
     }
 
     /**
      * Reads one row and checks it.
      *
-     * @param anywhere whether any member may serve the read, if it is not strong
+     * @param fromAnyMember whether any member may serve the read, if it is not strong
      */
-    private void read(Api door, Reading reading, boolean strongly, boolean anywhere) {
+    private void read(Api endpoint, PendingRead pendingRead, boolean isStrong, boolean fromAnyMember) {
         try {
             Map<String, Object> body = new HashMap<>(collection);
-            body.put("id", ObservedRow.json(reading.id()));
-            body.put("consistency", strongly ? "strong" : "default");
-            body.put("read_from", anywhere ? "any" : "primary");
-            ApiResponse answer = door.post("/read_by_only_id", body);
-            boolean absent = answer.status() == 400 && answer.error().contains("does not exist");
-            if (answer.status() != 200 && !absent) {
-                failed.incrementAndGet();
+            body.put("id", ObservedRow.json(pendingRead.id()));
+            body.put("consistency", isStrong ? "strong" : "default");
+            body.put("read_from", fromAnyMember ? "any" : "primary");
+            ApiResponse response = endpoint.post("/read_by_only_id", body);
+            boolean absent = response.status() == 400 && response.error().contains("does not exist");
+            if (response.status() != 200 && !absent) {
+                failureCount.incrementAndGet();
                 return;
             }
-            answered.incrementAndGet();
-            if (strongly) strong.incrementAndGet();
-            else if (anywhere) spread.incrementAndGet();
-            ledger.end(reading, absent ? null : row(answer.params().get("item"))).ifPresent(problem -> tell(problem, strongly));
-        } catch (IOException noAnswer) {
-            failed.incrementAndGet();
+            successCount.incrementAndGet();
+            if (isStrong) strongCount.incrementAndGet();
+            else if (fromAnyMember) anyMemberCount.incrementAndGet();
+            ledger.endRead(pendingRead, absent ? null : row(response.params().get("item"))).ifPresent(problem -> recordProblem(problem, isStrong));
+        } catch (IOException noResponse) {
+            failureCount.incrementAndGet();
         }
     }
 
-    private void tell(LedgerProblem problem, boolean strongly) {
-        if (problem.kind() == LedgerProblem.Kind.OLD_READ && !strongly) older.incrementAndGet();
+    private void recordProblem(LedgerProblem problem, boolean isStrong) {
+        if (problem.kind() == LedgerProblem.Kind.STALE_READ && !isStrong) staleCount.incrementAndGet();
         else problems.add(problem);
     }
 
@@ -100,32 +100,32 @@ final class Readers implements AutoCloseable {
         return List.copyOf(problems);
     }
 
-    long answered() {
-        return answered.get();
+    long successCount() {
+        return successCount.get();
     }
 
     /** Returns the number of successful strong reads. */
-    long strong() {
-        return strong.get();
+    long strongCount() {
+        return strongCount.get();
     }
 
     /** Returns the number of successful reads that any member was allowed to serve. */
-    long spread() {
-        return spread.get();
+    long anyMemberCount() {
+        return anyMemberCount.get();
     }
 
     /** Returns the number of stale results among the reads that were not strong. */
-    long older() {
-        return older.get();
+    long staleCount() {
+        return staleCount.get();
     }
 
-    long failed() {
-        return failed.get();
+    long failureCount() {
+        return failureCount.get();
     }
 
     @Override
     public void close() {
-        enough = true;
+        stopped = true;
         for (Thread thread : threads) {
             try {
                 thread.join();

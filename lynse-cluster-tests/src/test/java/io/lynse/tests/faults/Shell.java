@@ -16,15 +16,15 @@ final class Shell {
      */
     static String run(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             int code = process.waitFor();
-            if (code != 0) throw new IOException(String.join(" ", command) + " exited with " + code + ": " + printed.strip());
+            if (code != 0) throw new IOException(String.join(" ", command) + " exited with " + code + ": " + output.strip());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
         }
-        return printed;
+        return output;
     }
 
     /** Runs a command whose arguments are separated by spaces. No argument may contain a space. */

@@ -22,25 +22,25 @@ import tools.jackson.databind.JsonNode;
 /** The disk hangs on a primary that is also the Raft leader. Other nodes must take over both roles while it is still stuck. */
 class StuckLeaderE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final Duration REQUEST = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final List<Member> shards = new ArrayList<>();
-    private Machine machine;
+    private FaultEnvironment environment;
     private Node coordinator;
 
     @BeforeEach
     void start() throws IOException {
         String name = "stuck-leader";
-        Disk.unmountBelow(Repository.root().resolve("lynse-cluster-tests/target/processes").resolve(name));
-        Path folder = Repository.freshFolder(name);
-        machine = Machine.withDisks(folder);
-        assumeThat(machine.possible()).as("faults that this machine supports; skipped: %s", machine.skipped()).contains(Fault.Kind.STUCK_DISK);
-        Cluster cluster = Cluster.builder(folder).group("m0", "m1", "m2").metadataOwners("m0", "m1", "m2")
+        LoopDisk.unmountBelow(Repository.root().resolve("lynse-cluster-tests/target/processes").resolve(name));
+        Path directory = Repository.freshDirectory(name);
+        environment = FaultEnvironment.withDisks(directory);
+        assumeThat(environment.supportedFaults()).as("faults that this machine supports; skipped: %s", environment.skippedFaults()).contains(Fault.Kind.STUCK_DISK);
+        Cluster cluster = Cluster.builder(directory).group("m0", "m1", "m2").metadataOwners("m0", "m1", "m2")
                 .environment(Member.environment(Member.SMALL_JVM, null))
-                .places(machine::places)
+                .places(environment::nodeAddresses)
                 .build();
-        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, machine.disk(node.dataFolder()), null));
+        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, environment.disk(node.dataDirectory()), null));
         coordinator = cluster.coordinator();
         cluster.startShardsFirst();
     }
@@ -49,34 +49,34 @@ class StuckLeaderE2E {
     void stop() throws IOException {
         if (coordinator != null) coordinator.close();
         for (Member shard : shards) shard.close();
-        machine.close();
+        environment.close();
     }
 
     @Test
-    void othersTakeBothOfficesOver() throws IOException {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> post("/create_database", Map.of("database_name", "db")) == 200
+    void otherNodesTakeOverAsPrimaryAndRaftLeader() throws IOException {
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> post("/create_database", Map.of("database_name", "db")) == 200
                 && post("/required_collection", Map.of("database_name", "db", "collection_name", "rows", "dim", 1)) == 200);
-        Member both = await("a primary that is the Raft leader").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(this::primaryThatLeadsOwners, member -> member != null);
-        both.disk().freeze();
+        Member victim = await("a primary that is the Raft leader").atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(this::tryMakeRaftLeaderPrimary, member -> member != null);
+        victim.disk().freeze();
         try {
-            await("writes continue on a new primary").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> write() == 200 && !primary().equals(both.node().uri()));
-            await("a new Raft leader is elected").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class)
-                    .until(this::ownersLeader, leader -> !leader.isEmpty() && !leader.equals(both.node().uri()));
+            await("writes continue on a new primary").atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> write() == 200 && !primary().equals(victim.node().uri()));
+            await("a new Raft leader is elected").atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
+                    .until(this::raftLeader, leader -> !leader.isEmpty() && !leader.equals(victim.node().uri()));
         } finally {
-            both.disk().thaw();
+            victim.disk().thaw();
         }
-        await("the old primary is an in-sync replica").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> activeReplicas().contains(both.node().uri()));
+        await("the old primary is an in-sync replica").atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> activeReplicas().contains(victim.node().uri()));
     }
 
     /** Tries to make the Raft leader the primary. Returns that member, or null if the roles do not coincide. */
-    private @Nullable Member primaryThatLeadsOwners() throws IOException {
-        String leader = ownersLeader();
-        boolean leads = activeReplicas().size() == 2 && post("/cluster/switchover", Map.of("group", "sg0", "to", leader)) == 200
-                && primary().equals(leader) && ownersLeader().equals(leader) && activeReplicas().size() == 2;
-        return leads ? shards.stream().filter(shard -> shard.node().uri().equals(leader)).findFirst().orElseThrow() : null;
+    private @Nullable Member tryMakeRaftLeaderPrimary() throws IOException {
+        String leader = raftLeader();
+        boolean hasBothRoles = activeReplicas().size() == 2 && post("/cluster/switchover", Map.of("group", "sg0", "to", leader)) == 200
+                && primary().equals(leader) && raftLeader().equals(leader) && activeReplicas().size() == 2;
+        return hasBothRoles ? shards.stream().filter(shard -> shard.node().uri().equals(leader)).findFirst().orElseThrow() : null;
     }
 
-    private String ownersLeader() throws IOException {
+    private String raftLeader() throws IOException {
         return get("/coordinator_status").at("/metadata/leader").asString("");
     }
 
@@ -107,6 +107,6 @@ class StuckLeaderE2E {
     }
 
     private Api api() {
-        return coordinator.api().withTimeout(REQUEST);
+        return coordinator.api().withTimeout(REQUEST_TIMEOUT);
     }
 }

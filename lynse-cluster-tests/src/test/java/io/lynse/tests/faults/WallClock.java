@@ -26,18 +26,18 @@ final class WallClock {
     }
 
     /** Compiles the library that a process must preload to use such a clock, and returns its path. */
-    static Path compile(Path folder) throws IOException {
-        Path source = folder.resolve("wall_clock.c");
+    static Path compile(Path directory) throws IOException {
+        Path source = directory.resolve("wall_clock.c");
         try (InputStream resource = Objects.requireNonNull(WallClock.class.getResourceAsStream(SOURCE))) {
             Files.write(source, resource.readAllBytes());
         }
-        Path library = folder.resolve("wall_clock.so");
+        Path library = directory.resolve("wall_clock.so");
         Shell.run("cc -O2 -shared -fPIC -o " + library + " " + source);
         return library;
     }
 
-    static WallClock of(Path library, Path folder, String node) throws IOException {
-        var clock = new WallClock(library, folder.resolve(node + ".clock"));
+    static WallClock of(Path library, Path directory, String node) throws IOException {
+        var clock = new WallClock(library, directory.resolve(node + ".clock"));
         clock.set(Duration.ZERO);
         return clock;
     }
@@ -49,10 +49,10 @@ final class WallClock {
     /**
      * Shifts the clock.
      *
-     * @param ahead the offset from the host's clock; may be negative
+     * @param shift the offset from the host's clock; may be negative
      */
-    void set(Duration ahead) throws IOException {
-        ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(0, ahead.toSeconds());
+    void set(Duration shift) throws IOException {
+        ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(0, shift.toSeconds());
         // Write in place, because running processes have the file memory-mapped.
         try (var file = FileChannel.open(offset, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(seconds, 0);

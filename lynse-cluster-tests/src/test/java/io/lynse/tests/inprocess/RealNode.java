@@ -14,11 +14,11 @@ import io.lynse.model.HybridClock;
 import io.lynse.model.NodeId;
 import io.lynse.model.RowSelection;
 import io.lynse.shard.grpc.Credentials;
-import io.lynse.shard.grpc.FileCalls;
+import io.lynse.shard.grpc.GrpcSnapshotSources;
 import io.lynse.shard.grpc.GrpcServer;
 import io.lynse.shard.grpc.GrpcSettings;
 import io.lynse.shard.grpc.NodeChannels;
-import io.lynse.shard.grpc.PeerCalls;
+import io.lynse.shard.grpc.GrpcPeers;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.NodeMembership;
@@ -26,13 +26,13 @@ import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
 import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.shard.replica.MemberDriver;
-import io.lynse.shard.replica.Refill;
+import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.snapshot.CatchUpSettings;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.v1.MemberMessage;
 import java.io.IOException;
@@ -53,21 +53,21 @@ import org.springframework.util.FileSystemUtils;
 /** A shard node without the HTTP server. It keeps its port and data directory across restarts. */
 public final class RealNode implements AutoCloseable {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The interval between checksum comparisons. It is short, so that every test would detect divergence. */
-    private static final Duration SUMS = Duration.ofSeconds(1);
+    private static final Duration CHECKSUM_INTERVAL = Duration.ofSeconds(1);
 
     public final String uri;
-    public CatchUpSettings gives = CatchUpSettings.DEFAULT; // like the keys, takes effect at the next start
+    public CatchUpSettings snapshotSettings = CatchUpSettings.DEFAULT; // like the keys, takes effect at the next start
     public ApiKeys keys = ApiKeys.NONE;
     private final int grpcPort;
     private final Path directory;
     private final GroupMetadata metadata;
     private final UnaryOperator<EngineSettings> engineSettings;
-    private @Nullable Parts parts;
+    private @Nullable Components components;
 
-    private record Parts(Engine engine, MemberDriver member, CuttablePeers peers, PeerCalls calls, FileCalls files, MetadataOwner owner, GrpcServer server) {}
+    private record Components(Engine engine, MemberDriver member, InterceptingPeers peers, GrpcPeers calls, GrpcSnapshotSources files, MetadataOwner owner, GrpcServer server) {}
 
     public RealNode(Path directory, int port, GroupMetadata metadata, UnaryOperator<EngineSettings> engineSettings) {
         this.uri = "http://127.0.0.1:" + port;
@@ -81,25 +81,25 @@ public final class RealNode implements AutoCloseable {
         try {
             Engine engine = Engine.open(engineSettings.apply(EngineSettings.of(directory).withWarmUp(false)));
             var membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
-            Function<String, ManagedChannel> calling = NodeChannels.bearing(keys.own(), Tls.NONE);
-            var calls = new PeerCalls(calling);
-            var peers = new CuttablePeers(calls);
-            var files = new FileCalls(engine.nodeId(), calling);
-            var refill = new Refill(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), files, new HybridClock(System::currentTimeMillis));
-            MemberDriver member = MemberDriver.start(engine.storage(), membership, refill, peers, metadata, MemberDriver.settings(MemberDriver.SETTINGS.replicationTimeout(), SUMS), System::nanoTime);
-            MetadataOwner owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, calling);
+            Function<String, ManagedChannel> channels = NodeChannels.factory(keys.own(), Tls.NONE);
+            var calls = new GrpcPeers(channels);
+            var peers = new InterceptingPeers(calls);
+            var files = new GrpcSnapshotSources(engine.nodeId(), channels);
+            var rebuild = new ReplicaRebuild(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), files, new HybridClock(System::currentTimeMillis));
+            MemberDriver member = MemberDriver.start(engine.storage(), membership, rebuild, peers, metadata, MemberDriver.settings(MemberDriver.SETTINGS.replicationTimeout(), CHECKSUM_INTERVAL), System::nanoTime);
+            MetadataOwner owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, channels);
             GrpcServer server = GrpcServer.start(
-                    engine, membership, member, owner, RequestMemory::unbounded, new GrpcSettings(true, grpcPort, null), gives, new Credentials(keys, Tls.NONE), "test",
+                    engine, membership, member, owner, RequestMemory::unbounded, new GrpcSettings(true, grpcPort, null), snapshotSettings, new Credentials(keys, Tls.NONE), "test",
                     new InetSocketAddress("127.0.0.1", grpcPort));
-            parts = new Parts(engine, member, peers, calls, files, owner, server);
+            components = new Components(engine, member, peers, calls, files, owner, server);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }
 
     public void stop() {
-        Parts running = parts;
-        parts = null;
+        Components running = components;
+        components = null;
         if (running == null) return;
         running.server.stop(Duration.ZERO);
         running.member.close();
@@ -110,22 +110,22 @@ public final class RealNode implements AutoCloseable {
     }
 
     /** Shuts down like a complete node without replicas: transfers the Raft leadership, then drains the calls in progress. */
-    public void leave() {
-        running().owner.leaveLead(Duration.ofSeconds(2));
-        endServing(Duration.ofSeconds(5));
+    public void stopGracefully() {
+        running().owner.transferLeadership(Duration.ofSeconds(2));
+        stopServing(Duration.ofSeconds(5));
         stop();
     }
 
     /** Closes the port, as in a graceful shutdown, and waits for the calls in progress. An interrupt cancels them. */
-    public void endServing(Duration patience) {
-        running().server.stop(patience);
+    public void stopServing(Duration gracePeriod) {
+        running().server.stop(gracePeriod);
     }
 
     /** Returns whether connections to the node's port fail. */
-    public boolean refuses() {
+    public boolean isPortClosed() {
         try (var _ = new Socket(InetAddress.getLoopbackAddress(), grpcPort)) {
             return false;
-        } catch (IOException refused) {
+        } catch (IOException closed) {
             return true;
         }
     }
@@ -158,15 +158,15 @@ public final class RealNode implements AutoCloseable {
     }
 
     public CatchUpProgress catchUp() {
-        return running().member.catchUp();
+        return running().member.rebuildProgress();
     }
 
     public boolean isUp() {
-        return parts != null;
+        return components != null;
     }
 
-    private Parts running() {
-        return Objects.requireNonNull(parts, uri + " is not running");
+    private Components running() {
+        return Objects.requireNonNull(components, uri + " is not running");
     }
 
     public Engine engine() {
@@ -182,31 +182,31 @@ public final class RealNode implements AutoCloseable {
     }
 
     /** Starts or stops dropping this node's messages to another node. */
-    public void cutTowards(RealNode other, boolean is) {
-        running().peers.cut(other.uri, is);
+    public void dropMessagesTo(RealNode other, boolean drop) {
+        running().peers.dropMessagesTo(other.uri, drop);
     }
 
     /** Transforms this node's subsequent messages to another node. */
-    public void alterTowards(RealNode other, UnaryOperator<MemberMessage> alteration) {
-        running().peers.alter(other.uri, alteration);
+    public void transformMessagesTo(RealNode other, UnaryOperator<MemberMessage> transformer) {
+        running().peers.transformMessagesTo(other.uri, transformer);
     }
 
     /** Marks the replica for rebuild, as the operator command does. */
-    public void giveUpCopy(Fence fence) {
-        running().member.giveUpCopy(fence, Deadline.after(LONG));
+    public void markForRebuild(Fence fence) {
+        running().member.markForRebuild(fence, Deadline.after(TIMEOUT));
     }
 
-    public MemberReport see(@Nullable GroupView view) {
-        return running().member.see(view, uri, Deadline.after(LONG)).report();
+    public MemberReport probe(@Nullable GroupView view) {
+        return running().member.probe(view, uri, Deadline.after(TIMEOUT)).report();
     }
 
-    public CompletableFuture<Applied> write(Fence fence, ParsedEntry entry) {
-        return running().member.write(fence, entry, RequestMemory.unbounded(), Deadline.after(LONG));
+    public CompletableFuture<ApplyResult> write(Fence fence, ParsedEntry entry) {
+        return running().member.write(fence, entry, RequestMemory.unbounded(), Deadline.after(TIMEOUT));
     }
 
     /** Waits until the node may serve a read with this consistency. */
-    public void read(Fence fence, Consistency consistency) {
-        running().member.read(fence, consistency, Deadline.after(LONG));
+    public void awaitReadable(Fence fence, Consistency consistency) {
+        running().member.read(fence, consistency, Deadline.after(TIMEOUT));
     }
 
     public List<String> ids(CollectionId collection) {

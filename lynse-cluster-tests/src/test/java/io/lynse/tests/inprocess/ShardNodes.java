@@ -4,7 +4,7 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.GrpcPort;
 import io.lynse.shard.grpc.NodeChannels;
-import io.lynse.shard.grpc.OwnerCalls;
+import io.lynse.shard.grpc.GrpcGroupMetadata;
 import io.lynse.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,27 +21,27 @@ import org.springframework.util.FileSystemUtils;
 /** Shard nodes that run in this JVM and can be stopped and restarted. Each has its own port and data directory. */
 public final class ShardNodes implements AutoCloseable {
 
-    private final Path folder;
+    private final Path directory;
     private final boolean http;
     private final List<NodeAddress> addresses = new ArrayList<>();
     private final Map<Integer, Runnable> running = new TreeMap<>(); // the action that stops each running node
     private volatile boolean closing;
 
     /** Starts complete nodes, including HTTP. */
-    public ShardNodes(Path folder, int count) {
-        this(folder, count, true);
+    public ShardNodes(Path directory, int count) {
+        this(directory, count, true);
     }
 
-    private ShardNodes(Path folder, int count, boolean http) {
-        this.folder = folder;
+    private ShardNodes(Path directory, int count, boolean http) {
+        this.directory = directory;
         this.http = http;
         for (int port : FreePorts.find(count)) addresses.add(new NodeAddress("127.0.0.1", port));
         for (int i = 0; i < count; i++) start(i);
     }
 
     /** Starts nodes without HTTP and Spring, which account for most of the startup time. They suit groups without replicas and tests that use only gRPC. */
-    public static ShardNodes withoutHttp(Path folder, int count) {
-        return new ShardNodes(folder, count, false);
+    public static ShardNodes withoutHttp(Path directory, int count) {
+        return new ShardNodes(directory, count, false);
     }
 
     public List<NodeAddress> addresses() {
@@ -49,15 +49,15 @@ public final class ShardNodes implements AutoCloseable {
     }
 
     public void start(int node) {
-        running.put(node, http ? startWhole(node, Map.of()) : startWithoutHttp(node));
+        running.put(node, http ? startWithHttp(node, Map.of()) : startWithoutHttp(node));
     }
 
     /** Starts a complete node with additional settings. */
     public void start(int node, Map<String, ?> settings) {
-        running.put(node, startWhole(node, settings));
+        running.put(node, startWithHttp(node, settings));
     }
 
-    private Runnable startWhole(int node, Map<String, ?> settings) {
+    private Runnable startWithHttp(int node, Map<String, ?> settings) {
         int port = addresses.get(node).httpPort();
         var all = new HashMap<String, Object>(settings);
         all.put("lynse.grpc.port", GrpcPort.of(port));
@@ -66,13 +66,13 @@ public final class ShardNodes implements AutoCloseable {
 
     /** Starts a node and returns the action that stops it. If other nodes keep running, the action first transfers the Raft leadership. */
     private Runnable startWithoutHttp(int node) {
-        var metadata = new OwnerCalls(NodeChannels.bearing(null, Tls.NONE));
-        var started = new RealNode(directory(node), addresses.get(node).httpPort(), metadata, UnaryOperator.identity());
+        var groupMetadata = new GrpcGroupMetadata(NodeChannels.factory(null, Tls.NONE));
+        var started = new RealNode(directory(node), addresses.get(node).httpPort(), groupMetadata, UnaryOperator.identity());
         started.start();
         return () -> {
             if (closing) started.close();
-            else started.leave();
-            metadata.close();
+            else started.stopGracefully();
+            groupMetadata.close();
         };
     }
 
@@ -87,12 +87,12 @@ public final class ShardNodes implements AutoCloseable {
     }
 
     /** Returns the directory in which a node stores the cluster metadata. */
-    public Path metadata(int node) {
+    public Path metadataDirectory(int node) {
         return directory(node).resolve("metadata");
     }
 
     public Path directory(int node) {
-        return folder.resolve("node" + node);
+        return directory.resolve("node" + node);
     }
 
     @Override

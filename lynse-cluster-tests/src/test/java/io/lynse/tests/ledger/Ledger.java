@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ledger {
 
-    private final Map<RowId, Account> accounts = new ConcurrentHashMap<>();
-    private final List<RowId> known = new ArrayList<>(); // guarded by itself
+    private final Map<RowId, Expectation> expectations = new ConcurrentHashMap<>();
+    private final List<RowId> knownIds = new ArrayList<>(); // guarded by itself
 
     /**
      * The expected state of one row.
      *
      * @param inDoubt a version that was sent after {@code acknowledged} and got no response; it may or may not be stored
      */
-    private record Account(@Nullable Version acknowledged, @Nullable Version inDoubt) {
+    private record Expectation(@Nullable Version acknowledged, @Nullable Version inDoubt) {
 
-        static final Account EMPTY = new Account(null, null);
+        static final Expectation EMPTY = new Expectation(null, null);
 
         boolean allows(Version found) {
             return found.equals(acknowledged) || found.equals(inDoubt);
@@ -40,38 +40,38 @@ public final class Ledger {
             return acknowledged == null;
         }
 
-        int least() {
+        int minVersion() {
             return acknowledged == null ? 0 : acknowledged.number();
         }
     }
 
     public void acknowledged(Version version) {
-        change(version, _ -> new Account(version, null));
+        change(version, _ -> new Expectation(version, null));
     }
 
     /** Records a version that was sent and has no response so far. */
     public void inDoubt(Version version) {
-        change(version, account -> new Account(account.acknowledged(), version));
+        change(version, expected -> new Expectation(expected.acknowledged(), version));
     }
 
     /** Records a rejected version. The previously acknowledged version remains; if there is none, the row must not exist. */
-    public void refused(Version version) {
-        change(version, account -> version.equals(account.inDoubt()) ? new Account(account.acknowledged(), null) : account);
+    public void rejected(Version version) {
+        change(version, expected -> version.equals(expected.inDoubt()) ? new Expectation(expected.acknowledged(), null) : expected);
     }
 
-    private void change(Version version, UnaryOperator<Account> change) {
-        accounts.compute(version.id(), (id, account) -> {
-            if (account == null) {
-                synchronized (known) {
-                    known.add(id);
+    private void change(Version version, UnaryOperator<Expectation> change) {
+        expectations.compute(version.id(), (id, expected) -> {
+            if (expected == null) {
+                synchronized (knownIds) {
+                    knownIds.add(id);
                 }
             }
-            return change.apply(account == null ? Account.EMPTY : account);
+            return change.apply(expected == null ? Expectation.EMPTY : expected);
         });
     }
 
     public long acknowledgedRows() {
-        return accounts.values().stream().filter(account -> !account.allowsAbsence()).count();
+        return expectations.values().stream().filter(expected -> !expected.allowsAbsence()).count();
     }
 
     // ---- reads concurrent with writes
@@ -79,18 +79,18 @@ public final class Ledger {
     /**
      * A read of one row that is in progress.
      *
-     * @param least the version number that was acknowledged when the read began, or 0 if there was none
+     * @param minVersion the version number that was acknowledged when the read began, or 0 if there was none
      */
-    public record Reading(RowId id, int least) {}
+    public record PendingRead(RowId id, int minVersion) {}
 
     /** Begins a read of a random row. Returns empty if no row has been sent yet. */
-    public Optional<Reading> begin(Random random) {
+    public Optional<PendingRead> beginRead(Random random) {
         RowId id;
-        synchronized (known) {
-            if (known.isEmpty()) return Optional.empty();
-            id = known.get(random.nextInt(known.size()));
+        synchronized (knownIds) {
+            if (knownIds.isEmpty()) return Optional.empty();
+            id = knownIds.get(random.nextInt(knownIds.size()));
         }
-        return Optional.of(new Reading(id, accounts.getOrDefault(id, Account.EMPTY).least()));
+        return Optional.of(new PendingRead(id, expectations.getOrDefault(id, Expectation.EMPTY).minVersion()));
     }
 
     /**
@@ -98,28 +98,28 @@ public final class Ledger {
      *
      * @param row the row, or null if it was not found. Its tombstone is ignored, because reads by id also return deleted rows
      */
-    public Optional<LedgerProblem> end(Reading reading, @Nullable ObservedRow row) {
-        RowId id = reading.id();
+    public Optional<LedgerProblem> endRead(PendingRead read, @Nullable ObservedRow row) {
+        RowId id = read.id();
         int found = row == null ? 0 : row.version().number();
-        Account account = accounts.computeIfPresent(id, (_, before) ->
-                before.inDoubt() != null && found == before.inDoubt().number() && !before.inDoubt().deleted() ? new Account(before.inDoubt(), null) : before);
-        if (account == null || found > newest(account)) return Optional.of(new LedgerProblem(Kind.PHANTOM, id, "was read as " + found + ", expected " + account));
-        if (row != null && row.damage().isPresent()) return Optional.of(new LedgerProblem(Kind.DAMAGED, id, row.damage().orElseThrow()));
-        if (found < reading.least()) return Optional.of(new LedgerProblem(Kind.OLD_READ, id, "was read as " + found + ", but version " + reading.least() + " was already acknowledged"));
+        Expectation expected = expectations.computeIfPresent(id, (_, before) ->
+                before.inDoubt() != null && found == before.inDoubt().number() && !before.inDoubt().deleted() ? new Expectation(before.inDoubt(), null) : before);
+        if (expected == null || found > maxVersion(expected)) return Optional.of(new LedgerProblem(Kind.PHANTOM, id, "was read as " + found + ", expected " + expected));
+        if (row != null && row.corruption().isPresent()) return Optional.of(new LedgerProblem(Kind.CORRUPT, id, row.corruption().orElseThrow()));
+        if (found < read.minVersion()) return Optional.of(new LedgerProblem(Kind.STALE_READ, id, "was read as " + found + ", but version " + read.minVersion() + " was already acknowledged"));
         return Optional.empty();
     }
 
-    private static int newest(Account account) {
-        return account.inDoubt() == null ? account.least() : Math.max(account.least(), account.inDoubt().number());
+    private static int maxVersion(Expectation expected) {
+        return expected.inDoubt() == null ? expected.minVersion() : Math.max(expected.minVersion(), expected.inDoubt().number());
     }
 
     // ---- final state, with no writes in progress
 
     /** Resolves the in-doubt versions with the rows that were found, so that a later run can continue from this state. */
-    public void settle(List<ObservedRow> found) {
+    public void resolveInDoubt(List<ObservedRow> found) {
         Map<RowId, Version> present = new ConcurrentHashMap<>();
         found.forEach(row -> present.put(row.id(), row.version()));
-        accounts.replaceAll((id, account) -> new Account(present.get(id), null));
+        expectations.replaceAll((id, expected) -> new Expectation(present.get(id), null));
     }
 
     /** Returns the violations, or an empty list if the stored rows match the results that clients received. */
@@ -127,27 +127,27 @@ public final class Ledger {
         var problems = new ArrayList<LedgerProblem>();
         Set<RowId> seen = new HashSet<>();
         for (ObservedRow row : found) {
-            if (!seen.add(row.id())) problems.add(new LedgerProblem(Kind.TWICE, row.id(), "is stored twice"));
-            judge(row).ifPresent(problems::add);
+            if (!seen.add(row.id())) problems.add(new LedgerProblem(Kind.DUPLICATE, row.id(), "is stored twice"));
+            checkRow(row).ifPresent(problems::add);
         }
-        accounts.forEach((id, account) -> {
-            if (!seen.contains(id) && !account.allowsAbsence()) problems.add(new LedgerProblem(Kind.LOST, id, "is lost: acknowledged " + account.acknowledged()));
+        expectations.forEach((id, expected) -> {
+            if (!seen.contains(id) && !expected.allowsAbsence()) problems.add(new LedgerProblem(Kind.LOST, id, "is lost: acknowledged " + expected.acknowledged()));
         });
         return problems;
     }
 
-    private Optional<LedgerProblem> judge(ObservedRow row) {
-        Account account = accounts.get(row.id());
-        if (account == null || account.acknowledged() == null && account.inDoubt() == null) {
+    private Optional<LedgerProblem> checkRow(ObservedRow row) {
+        Expectation expected = expectations.get(row.id());
+        if (expected == null || expected.acknowledged() == null && expected.inDoubt() == null) {
             return Optional.of(new LedgerProblem(Kind.PHANTOM, row.id(), "is stored although it was rejected or never sent"));
         }
-        if (!account.allows(row.version())) {
-            return Optional.of(new LedgerProblem(wrong(row.version(), account.acknowledged()), row.id(), "is stored as " + row.version() + ", expected " + account));
+        if (!expected.allows(row.version())) {
+            return Optional.of(new LedgerProblem(classify(row.version(), expected.acknowledged()), row.id(), "is stored as " + row.version() + ", expected " + expected));
         }
-        return row.damage().map(damage -> new LedgerProblem(Kind.DAMAGED, row.id(), damage));
+        return row.corruption().map(corruption -> new LedgerProblem(Kind.CORRUPT, row.id(), corruption));
     }
 
-    private static Kind wrong(Version found, @Nullable Version acknowledged) {
+    private static Kind classify(Version found, @Nullable Version acknowledged) {
         if (acknowledged == null || !found.isBefore(acknowledged)) return Kind.PHANTOM;
         return acknowledged.deleted() && !found.deleted() ? Kind.RESURRECTED : Kind.LOST;
     }

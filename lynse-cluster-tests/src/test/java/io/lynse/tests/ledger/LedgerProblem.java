@@ -3,7 +3,7 @@ package io.lynse.tests.ledger;
 import io.lynse.model.RowId;
 
 /** One violation of a guarantee. */
-public record LedgerProblem(Kind kind, RowId id, String what) {
+public record LedgerProblem(Kind kind, RowId id, String description) {
 
     public enum Kind {
         /** A version that was acknowledged or returned by a read is missing, or an older version is stored. */
@@ -13,15 +13,15 @@ public record LedgerProblem(Kind kind, RowId id, String what) {
         /** A deleted row is live again. */
         RESURRECTED,
         /** A row is stored more than once. */
-        TWICE,
+        DUPLICATE,
         /** A row has a vector or fields that were never sent. */
-        DAMAGED,
+        CORRUPT,
         /** A read missed a write that was acknowledged before the read began. */
-        OLD_READ
+        STALE_READ
     }
 
     @Override
     public String toString() {
-        return kind + " " + id + " " + what;
+        return kind + " " + id + " " + description;
     }
 }

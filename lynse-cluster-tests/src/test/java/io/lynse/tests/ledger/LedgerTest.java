@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
-import io.lynse.tests.ledger.Ledger.Reading;
+import io.lynse.tests.ledger.Ledger.PendingRead;
 import io.lynse.tests.ledger.LedgerProblem.Kind;
 import java.util.List;
 import java.util.Random;
@@ -44,29 +44,29 @@ class LedgerTest {
     }
 
     @Test
-    void findsARowThatWasRefused() {
-        ledger.refused(ONE);
+    void findsARejectedRow() {
+        ledger.rejected(ONE);
 
         assertThat(ledger.problems(List.of(stored(ONE)))).singleElement().asString().contains("rejected or never sent");
         assertThat(ledger.problems(List.of())).isEmpty();
     }
 
     @Test
-    void findsARefusedVersionOfAnAcknowledgedRow() {
+    void findsARejectedVersionOfAnAcknowledgedRow() {
         ledger.acknowledged(ONE);
-        ledger.refused(ONE.next());
+        ledger.rejected(ONE.next());
 
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
         assertThat(ledger.problems(List.of(stored(ONE.next())))).isNotEmpty();
     }
 
     @Test
-    void findsARowThatNobodySent() {
+    void findsARowThatWasNeverSent() {
         assertThat(ledger.problems(List.of(stored(ONE)))).isNotEmpty();
     }
 
     @Test
-    void findsARowThatIsThereTwice() {
+    void findsADuplicateRow() {
         ledger.acknowledged(ONE);
 
         assertThat(ledger.problems(List.of(stored(ONE), stored(ONE)))).singleElement().asString().contains("twice");
@@ -93,10 +93,10 @@ class LedgerTest {
     }
 
     @Test
-    void whatWasFoundIsExpectedFromThenOn() {
+    void resolvedVersionsBecomeExpected() {
         ledger.inDoubt(ONE);
         ledger.inDoubt(TEXT);
-        ledger.settle(List.of(stored(TEXT)));
+        ledger.resolveInDoubt(List.of(stored(TEXT)));
 
         assertThat(ledger.problems(List.of(stored(TEXT)))).isEmpty();
         assertThat(ledger.problems(List.of(stored(ONE), stored(TEXT)))).isNotEmpty();
@@ -104,18 +104,18 @@ class LedgerTest {
     }
 
     @Test
-    void findsDamagedFieldsAndVectors() {
+    void findsCorruptFieldsAndVectors() {
         ledger.acknowledged(ONE);
-        ObservedRow fine = stored(ONE);
-        ObjectNode otherFields = ((ObjectNode) fine.fields()).deepCopy().put("name", "other");
+        ObservedRow intact = stored(ONE);
+        ObjectNode otherFields = ((ObjectNode) intact.fields()).deepCopy().put("name", "other");
         var otherVector = Api.JSON.createArrayNode().add(1.0);
 
-        assertThat(ledger.problems(List.of(new ObservedRow(fine.id(), fine.vector(), otherFields, false)))).isNotEmpty();
-        assertThat(ledger.problems(List.of(new ObservedRow(fine.id(), otherVector, fine.fields(), false)))).isNotEmpty();
+        assertThat(ledger.problems(List.of(new ObservedRow(intact.id(), intact.vector(), otherFields, false)))).isNotEmpty();
+        assertThat(ledger.problems(List.of(new ObservedRow(intact.id(), otherVector, intact.fields(), false)))).isNotEmpty();
     }
 
     @Test
-    void tellsWhatIsWrong() {
+    void classifiesProblems() {
         ledger.acknowledged(ONE.next());
         ledger.acknowledged(TEXT);
         ledger.acknowledged(TEXT.tombstone());
@@ -124,58 +124,58 @@ class LedgerTest {
         assertThat(ledger.problems(List.of(stored(ONE.next().next()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.PHANTOM);
         assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT)))).extracting(LedgerProblem::kind).containsExactly(Kind.RESURRECTED);
         assertThat(ledger.problems(List.of(stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
-        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT.tombstone()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.TWICE);
+        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT.tombstone()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.DUPLICATE);
     }
 
     @Test
-    void whatIsRefusedInTheEndIsNoLongerInDoubt() {
+    void rejectionResolvesAnInDoubtVersion() {
         ledger.acknowledged(ONE);
         ledger.inDoubt(ONE.next());
-        ledger.refused(ONE.next());
+        ledger.rejected(ONE.next());
 
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
         assertThat(ledger.problems(List.of(stored(ONE.next())))).extracting(LedgerProblem::kind).containsExactly(Kind.PHANTOM);
     }
 
     @Test
-    void aReadShowsWhatWasAcknowledgedBeforeItBegan() {
+    void readMustSeeEarlierAcknowledgedWrites() {
         ledger.acknowledged(ONE);
         ledger.acknowledged(ONE.next());
-        Reading reading = ledger.begin(new Random(1)).orElseThrow();
+        PendingRead read = ledger.beginRead(new Random(1)).orElseThrow();
 
-        assertThat(ledger.end(reading, stored(ONE.next()))).isEmpty();
-        assertThat(ledger.end(reading, stored(ONE))).map(LedgerProblem::kind).contains(Kind.OLD_READ);
-        assertThat(ledger.end(reading, null)).map(LedgerProblem::kind).contains(Kind.OLD_READ);
-        assertThat(ledger.end(reading, stored(ONE.next().next()))).map(LedgerProblem::kind).contains(Kind.PHANTOM);
+        assertThat(ledger.endRead(read, stored(ONE.next()))).isEmpty();
+        assertThat(ledger.endRead(read, stored(ONE))).map(LedgerProblem::kind).contains(Kind.STALE_READ);
+        assertThat(ledger.endRead(read, null)).map(LedgerProblem::kind).contains(Kind.STALE_READ);
+        assertThat(ledger.endRead(read, stored(ONE.next().next()))).map(LedgerProblem::kind).contains(Kind.PHANTOM);
     }
 
     @Test
-    void aReadMayShowWhatIsAcknowledgedWhileItRuns() {
+    void readMaySeeConcurrentWrites() {
         ledger.acknowledged(ONE);
-        Reading reading = ledger.begin(new Random(1)).orElseThrow();
+        PendingRead read = ledger.beginRead(new Random(1)).orElseThrow();
         ledger.acknowledged(ONE.next());
 
-        assertThat(ledger.end(reading, stored(ONE))).isEmpty();
-        assertThat(ledger.end(reading, stored(ONE.next()))).isEmpty();
+        assertThat(ledger.endRead(read, stored(ONE))).isEmpty();
+        assertThat(ledger.endRead(read, stored(ONE.next()))).isEmpty();
     }
 
     @Test
-    void whatAReadHasShownStays() {
+    void versionSeenByAReadMustSurvive() {
         ledger.inDoubt(ONE);
         assertThat(ledger.problems(List.of())).isEmpty();
-        assertThat(ledger.end(ledger.begin(new Random(1)).orElseThrow(), stored(ONE))).isEmpty();
+        assertThat(ledger.endRead(ledger.beginRead(new Random(1)).orElseThrow(), stored(ONE))).isEmpty();
 
         assertThat(ledger.problems(List.of())).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
     }
 
     @Test
-    void aReadShowsEveryBit() {
+    void findsCorruptVectorInARead() {
         ledger.acknowledged(ONE);
-        Reading reading = ledger.begin(new Random(1)).orElseThrow();
+        PendingRead read = ledger.beginRead(new Random(1)).orElseThrow();
 
-        assertThat(ledger.end(reading, new ObservedRow(ONE.id(), Api.JSON.createArrayNode().add(1.0), stored(ONE).fields(), false)))
-                .map(LedgerProblem::kind).contains(Kind.DAMAGED);
+        assertThat(ledger.endRead(read, new ObservedRow(ONE.id(), Api.JSON.createArrayNode().add(1.0), stored(ONE).fields(), false)))
+                .map(LedgerProblem::kind).contains(Kind.CORRUPT);
     }
 
     private static ObservedRow stored(Version version) {

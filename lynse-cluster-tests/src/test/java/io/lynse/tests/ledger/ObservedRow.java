@@ -47,9 +47,9 @@ public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean de
     }
 
     /** Describes how the row differs from the content of its version, if it does. */
-    Optional<String> damage() {
-        JsonNode wanted = Api.JSON.valueToTree(version().fields());
-        if (!fields.equals(Api.JSON.readTree(Api.JSON.writeValueAsString(wanted)))) return Optional.of("fields " + fields + ", expected " + wanted);
+    Optional<String> corruption() {
+        JsonNode expected = Api.JSON.valueToTree(version().fields());
+        if (!fields.equals(Api.JSON.readTree(Api.JSON.writeValueAsString(expected)))) return Optional.of("fields " + fields + ", expected " + expected);
         float[] vector = version().vector();
         for (int i = 0; i < vector.length; i++) {
             if (this.vector.size() != vector.length || (float) this.vector.get(i).doubleValue() != vector[i])

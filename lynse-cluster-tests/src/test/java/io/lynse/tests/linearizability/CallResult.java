@@ -4,20 +4,20 @@ package io.lynse.tests.linearizability;
 sealed interface CallResult {
 
     /** A read returned this state. */
-    record Saw(Object state) implements CallResult {}
+    record Observed(Object state) implements CallResult {}
 
     /**
      * A command changed the state.
      *
-     * @param to the new lease, collection id, first allocated id, dimension or database name, depending on the command
+     * @param value the new lease, collection id, first allocated id, dimension or database name, depending on the command
      */
-    record Changed(Object to) implements CallResult {}
+    record Changed(Object value) implements CallResult {}
 
     /** A command was accepted but had no effect. */
     record Unchanged() implements CallResult {}
 
-    record Refused() implements CallResult {}
+    record Rejected() implements CallResult {}
 
     CallResult UNCHANGED = new Unchanged();
-    CallResult REFUSED = new Refused();
+    CallResult REJECTED = new Rejected();
 }

@@ -1,6 +1,6 @@
 package io.lynse.tests.linearizability;
 
-import io.lynse.tests.linearizability.Operation.Outcome;
+import io.lynse.tests.linearizability.HistoryOperation.Outcome;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ final class Checker<S, C, A> {
          *
          * @param order a valid order of the calls that are known to have taken effect
          */
-        record Linearizable<C, A>(List<Operation<C, A>> order) implements Verdict<C, A> {}
+        record Linearizable<C, A>(List<HistoryOperation<C, A>> order) implements Verdict<C, A> {}
 
         /**
          * No valid order exists.
@@ -39,7 +39,7 @@ final class Checker<S, C, A> {
          * @param longest the longest valid prefix that was found
          * @param stuck the call that must come next but does not fit, with its result
          */
-        record Violation<C, A>(List<Operation<C, A>> longest, Operation<C, A> stuck) implements Verdict<C, A> {}
+        record Violation<C, A>(List<HistoryOperation<C, A>> longest, HistoryOperation<C, A> stuck) implements Verdict<C, A> {}
 
         record Undecided<C, A>(int configurations) implements Verdict<C, A> {}
     }
@@ -47,12 +47,12 @@ final class Checker<S, C, A> {
     private record Configuration<S>(BitSet ordered, S state) {}
 
     /** One position in the order: the state at that point, and the calls that may come next. */
-    private static final class Place<S> {
+    private static final class Frame<S> {
         final S state;
         final int[] candidates;
         int tried;
 
-        Place(S state, int[] candidates) {
+        Frame(S state, int[] candidates) {
             this.state = state;
             this.candidates = candidates;
         }
@@ -63,97 +63,97 @@ final class Checker<S, C, A> {
     }
 
     private final Model<S, C, A> model;
-    private final List<Operation<C, A>> history; // sorted by invocation time
-    private final List<Place<S>> places = new ArrayList<>();
+    private final List<HistoryOperation<C, A>> history; // sorted by invocation time
+    private final List<Frame<S>> stack = new ArrayList<>();
     private final BitSet ordered = new BitSet();
-    private final Set<Configuration<S>> tried = new HashSet<>();
-    private int left; // completed calls that are not yet in the order
+    private final Set<Configuration<S>> visited = new HashSet<>();
+    private int remaining; // completed calls that are not yet in the order
 
-    private Checker(Model<S, C, A> model, List<Operation<C, A>> history) {
+    private Checker(Model<S, C, A> model, List<HistoryOperation<C, A>> history) {
         this.model = model;
-        this.history = history.stream().sorted(Comparator.comparingLong(Operation::invoked)).toList();
-        this.left = (int) history.stream().filter(Checker::isAnswered).count();
+        this.history = history.stream().sorted(Comparator.comparingLong(HistoryOperation::invoked)).toList();
+        this.remaining = (int) history.stream().filter(Checker::isCompleted).count();
     }
 
-    static <S, C, A> Verdict<C, A> check(Model<S, C, A> model, List<Operation<C, A>> history) {
+    static <S, C, A> Verdict<C, A> check(Model<S, C, A> model, List<HistoryOperation<C, A>> history) {
         return new Checker<>(model, history).search();
     }
 
     private Verdict<C, A> search() {
-        places.add(new Place<>(model.initial(), candidates()));
+        stack.add(new Frame<>(model.initial(), candidates()));
         Verdict.@Nullable Violation<C, A> deepest = null;
-        while (left > 0) {
-            Place<S> here = places.getLast();
-            if (here.tried == here.candidates.length) {
-                if (deepest == null || deepest.longest().size() < places.size() - 1) deepest = new Verdict.Violation<>(order(), firstToReturn());
-                if (places.size() == 1) return deepest;
-                places.removeLast();
-                remove(places.getLast().chosen());
+        while (remaining > 0) {
+            Frame<S> current = stack.getLast();
+            if (current.tried == current.candidates.length) {
+                if (deepest == null || deepest.longest().size() < stack.size() - 1) deepest = new Verdict.Violation<>(order(), firstToReturn());
+                if (stack.size() == 1) return deepest;
+                stack.removeLast();
+                removeFromOrder(stack.getLast().chosen());
                 continue;
             }
-            int call = here.candidates[here.tried++];
-            S next = after(here.state, history.get(call));
+            int call = current.candidates[current.tried++];
+            S next = tryApply(current.state, history.get(call));
             if (next == null) continue;
-            put(call);
-            if (!tried.add(new Configuration<>((BitSet) ordered.clone(), next))) {
-                remove(call);
+            addToOrder(call);
+            if (!visited.add(new Configuration<>((BitSet) ordered.clone(), next))) {
+                removeFromOrder(call);
                 continue;
             }
-            if (tried.size() > CONFIGURATIONS_MAX) return new Verdict.Undecided<>(tried.size());
-            places.add(new Place<>(next, candidates()));
+            if (visited.size() > CONFIGURATIONS_MAX) return new Verdict.Undecided<>(visited.size());
+            stack.add(new Frame<>(next, candidates()));
         }
         return new Verdict.Linearizable<>(order());
     }
 
     /** Returns the state after the call, or null if the call cannot come next. */
-    private @Nullable S after(S state, Operation<C, A> operation) {
+    private @Nullable S tryApply(S state, HistoryOperation<C, A> operation) {
         Model.Step<S, A> step = model.apply(state, operation.call());
         boolean fits = switch (operation.outcome()) {
-            case Outcome.Answered<A>(A answer, _) -> answer.equals(step.answer());
+            case Outcome.Completed<A>(A result, _) -> result.equals(step.result());
             case Outcome.Unknown<A> _ -> !step.next().equals(state);
         };
         return fits ? step.next() : null;
     }
 
-    private void put(int call) {
+    private void addToOrder(int call) {
         ordered.set(call);
-        if (isAnswered(history.get(call))) left--;
+        if (isCompleted(history.get(call))) remaining--;
     }
 
-    private void remove(int call) {
+    private void removeFromOrder(int call) {
         ordered.clear(call);
-        if (isAnswered(history.get(call))) left++;
+        if (isCompleted(history.get(call))) remaining++;
     }
 
     /** Returns the unordered calls that were invoked before any other unordered call returned. Completed calls come first. */
     private int[] candidates() {
         long horizon = Long.MAX_VALUE;
-        var begun = IntStream.builder();
+        var invoked = IntStream.builder();
         for (int call = ordered.nextClearBit(0); call < history.size() && history.get(call).invoked() <= horizon; call = ordered.nextClearBit(call + 1)) {
-            begun.add(call);
+            invoked.add(call);
             horizon = Math.min(horizon, returned(history.get(call)));
         }
         long until = horizon;
-        int[] all = begun.build().filter(call -> history.get(call).invoked() <= until).toArray();
+        int[] all = invoked.build().filter(call -> history.get(call).invoked() <= until).toArray();
         return IntStream.concat(
-                IntStream.of(all).filter(call -> isAnswered(history.get(call))),
-                IntStream.of(all).filter(call -> !isAnswered(history.get(call)))).toArray();
+                IntStream.of(all).filter(call -> isCompleted(history.get(call))),
+                IntStream.of(all).filter(call -> !isCompleted(history.get(call)))).toArray();
     }
 
-    private List<Operation<C, A>> order() {
-        return places.subList(0, places.size() - 1).stream().map(place -> history.get(place.chosen())).toList();
+    private List<HistoryOperation<C, A>> order() {
+        return stack.subList(0, stack.size() - 1).stream().map(frame -> history.get(frame.chosen())).toList();
     }
 
-    private Operation<C, A> firstToReturn() {
+    private HistoryOperation<C, A> firstToReturn() {
         return IntStream.range(0, history.size()).filter(call -> !ordered.get(call)).mapToObj(history::get)
                 .min(Comparator.comparingLong(Checker::returned)).orElseThrow();
     }
 
-    private static boolean isAnswered(Operation<?, ?> operation) {
-        return operation.outcome() instanceof Outcome.Answered;
+    private static boolean isCompleted(HistoryOperation<?, ?> operation) {
+        return operation.outcome() instanceof Outcome.Completed;
     }
 
-    private static long returned(Operation<?, ?> operation) {
-        return operation.outcome() instanceof Outcome.Answered<?>(_, long returned) ? returned : Long.MAX_VALUE;
+    private static long returned(HistoryOperation<?, ?> operation) {
+        return operation.outcome() instanceof Outcome.Completed<?>(_, long returned) ? returned : Long.MAX_VALUE;
     }
 }

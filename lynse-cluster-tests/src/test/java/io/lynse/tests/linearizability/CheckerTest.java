@@ -19,7 +19,7 @@ import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.tests.linearizability.Checker.Verdict;
-import io.lynse.tests.linearizability.Operation.Outcome;
+import io.lynse.tests.linearizability.HistoryOperation.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,7 +36,7 @@ class CheckerTest {
     private static final int HISTORIES = 20;
 
     @Test
-    void whatHappenedInSomeOrderIsLinearizable() {
+    void acceptsValidHistory() {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0);
             assertThat(history.operations()).hasSizeGreaterThanOrEqualTo(CALLS);
@@ -45,7 +45,7 @@ class CheckerTest {
     }
 
     @Test
-    void whatWasNeverAnsweredMayHaveHappenedAnyTimeOrNever() {
+    void acceptsValidHistoryWithUnknownOutcomes() {
         int unknown = 0;
         for (long seed = 1; seed <= HISTORIES; seed++) {
             CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0.05);
@@ -57,54 +57,54 @@ class CheckerTest {
 
     @ParameterizedTest
     @EnumSource
-    void aWrongAnswerIsFound(Mutation mutation) {
+    void detectsMutatedResult(Mutation mutation) {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, seed % 2 == 0 ? 0 : 0.1);
-            Optional<List<Operation<Call, CallResult>>> wrong = mutation.apply(history, new Random(seed));
-            assertThat(wrong).as("the mutation applies, seed %d", seed).isPresent();
-            assertThat(new CallHistory(history.before(), wrong.orElseThrow()).check()).as("seed %d", seed).isInstanceOf(Verdict.Violation.class);
+            Optional<List<HistoryOperation<Call, CallResult>>> mutated = mutation.apply(history, new Random(seed));
+            assertThat(mutated).as("the mutation applies, seed %d", seed).isPresent();
+            assertThat(new CallHistory(history.initial(), mutated.orElseThrow()).check()).as("seed %d", seed).isInstanceOf(Verdict.Violation.class);
         }
     }
 
     /** A client retries a call with an unknown outcome. The first attempt may be the one that acquired the lease. */
     @Test
-    void aWrongAnswerThatAnUnknownCallExplainsIsNotMade() {
+    void skipsMutationThatAnUnknownCallCouldExplain() {
         var holder = new LeaseImage.Holder("client", "1");
         Call acquire = Call.propose(new Command.AcquireLease(holder, LeaseEpoch.NONE, 0));
-        Whole before = SimulatedHistory.BEFORE;
-        Whole after = before.with(before.control().with(new LeaseImage(LeaseEpoch.NONE.next(), holder, 0)));
-        var told = List.of(
-                Operation.<Call, CallResult>answered(0, acquire, 2, new CallResult.Changed(after.control().lease()), 3),
-                Operation.<Call, CallResult>answered(0, new Call.Read(), 4, new CallResult.Saw(after), 5));
-        assertThat(Mutation.REFUSED_THOUGH_DONE.apply(new CallHistory(before, told), new Random(1))).isPresent();
-        var withUnknown = new ArrayList<>(told);
-        withUnknown.add(Operation.unknown(0, acquire, 1));
-        assertThat(Mutation.REFUSED_THOUGH_DONE.apply(new CallHistory(before, withUnknown), new Random(1))).isEmpty();
+        MetadataState before = SimulatedHistory.INITIAL;
+        MetadataState after = before.with(before.control().with(new LeaseImage(LeaseEpoch.NONE.next(), holder, 0)));
+        var completed = List.of(
+                HistoryOperation.<Call, CallResult>completed(0, acquire, 2, new CallResult.Changed(after.control().lease()), 3),
+                HistoryOperation.<Call, CallResult>completed(0, new Call.Read(), 4, new CallResult.Observed(after), 5));
+        assertThat(Mutation.APPLIED_BUT_REJECTED.apply(new CallHistory(before, completed), new Random(1))).isPresent();
+        var withUnknown = new ArrayList<>(completed);
+        withUnknown.add(HistoryOperation.unknown(0, acquire, 1));
+        assertThat(Mutation.APPLIED_BUT_REJECTED.apply(new CallHistory(before, withUnknown), new Random(1))).isEmpty();
     }
 
     @Test
-    void aReadOfTwoMomentsIsFound() {
+    void detectsTornRead() {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             CallHistory history = SimulatedHistory.of(seed, CLIENTS, CALLS, 0);
             assertThat(history.tornReads()).isEmpty();
-            Whole last = history.before();
-            for (Operation<Call, CallResult> operation : history.operations()) {
-                if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult.Saw(Whole whole), _)) last = whole;
+            MetadataState last = history.initial();
+            for (HistoryOperation<Call, CallResult> operation : history.operations()) {
+                if (operation.outcome() instanceof Outcome.Completed<CallResult>(CallResult.Observed(MetadataState state), _)) last = state;
             }
             var torn = new ArrayList<>(history.operations());
-            torn.add(Operation.answered(0, new Call.Read(), 0, new CallResult.Saw(last.with(SimulatedHistory.BEFORE.control())), Long.MAX_VALUE));
-            assertThat(new CallHistory(history.before(), torn).tornReads()).as("seed %d", seed).isPresent();
+            torn.add(HistoryOperation.completed(0, new Call.Read(), 0, new CallResult.Observed(last.with(SimulatedHistory.INITIAL.control())), Long.MAX_VALUE));
+            assertThat(new CallHistory(history.initial(), torn).tornReads()).as("seed %d", seed).isPresent();
         }
     }
 
     /** Compares the checker with a brute-force search, on short histories with random results. */
     @Test
-    void agreesWithTryingEveryOrder() {
+    void agreesWithBruteForce() {
         var before = new Counter(0, 0);
         int good = 0;
         int all = 5_000;
         for (long seed = 0; seed < all; seed++) {
-            List<Operation<Call, CallResult>> history = fewCalls(new Random(seed));
+            List<HistoryOperation<Call, CallResult>> history = shortRandomHistory(new Random(seed));
             boolean expected = someOrderFits(before, history, new boolean[history.size()]);
             Verdict<Call, CallResult> verdict = Checker.check(new CounterModel(before), history);
             assertThat(verdict instanceof Verdict.Linearizable).as("seed %d: %s", seed, history).isEqualTo(expected);
@@ -113,8 +113,8 @@ class CheckerTest {
         assertThat(good).isBetween(all / 10, all - all / 10);
     }
 
-    private static List<Operation<Call, CallResult>> fewCalls(Random random) {
-        var calls = new ArrayList<Operation<Call, CallResult>>();
+    private static List<HistoryOperation<Call, CallResult>> shortRandomHistory(Random random) {
+        var calls = new ArrayList<HistoryOperation<Call, CallResult>>();
         int count = 2 + random.nextInt(4);
         for (int i = 0; i < count; i++) {
             long invoked = random.nextInt(20);
@@ -122,21 +122,21 @@ class CheckerTest {
             boolean read = random.nextInt(3) == 0;
             Call call = read ? new Call.Read() : Call.propose(new Command.AllocateIds(new CollectionId(1), 1, 0));
             int value = random.nextInt(3);
-            if (random.nextInt(4) == 0) calls.add(Operation.unknown(i, call, invoked));
-            else calls.add(Operation.answered(i, call, invoked, read ? new CallResult.Saw(new Counter(value, 0)) : new CallResult.Changed((long) value), returned));
+            if (random.nextInt(4) == 0) calls.add(HistoryOperation.unknown(i, call, invoked));
+            else calls.add(HistoryOperation.completed(i, call, invoked, read ? new CallResult.Observed(new Counter(value, 0)) : new CallResult.Changed((long) value), returned));
         }
         return calls;
     }
 
-    private static boolean someOrderFits(Counter state, List<Operation<Call, CallResult>> history, boolean[] placed) {
+    private static boolean someOrderFits(Counter state, List<HistoryOperation<Call, CallResult>> history, boolean[] placed) {
         boolean done = true;
         for (int next = 0; next < placed.length; next++) {
-            Operation<Call, CallResult> operation = history.get(next);
+            HistoryOperation<Call, CallResult> operation = history.get(next);
             if (placed[next]) continue;
-            if (operation.outcome() instanceof Outcome.Answered) done = false;
+            if (operation.outcome() instanceof Outcome.Completed) done = false;
             if (mustWait(next, history, placed)) continue;
             Model.Step<Counter, CallResult> step = new CounterModel(state).apply(state, operation.call());
-            if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult answer, _) && !answer.equals(step.answer())) continue;
+            if (operation.outcome() instanceof Outcome.Completed<CallResult>(CallResult result, _) && !result.equals(step.result())) continue;
             boolean[] more = Arrays.copyOf(placed, placed.length);
             more[next] = true;
             if (someOrderFits(step.next(), history, more)) return true;
@@ -144,7 +144,7 @@ class CheckerTest {
         return done;
     }
 
-    private static boolean mustWait(int next, List<Operation<Call, CallResult>> history, boolean[] placed) {
+    private static boolean mustWait(int next, List<HistoryOperation<Call, CallResult>> history, boolean[] placed) {
         for (int other = 0; other < placed.length; other++) {
             if (!placed[other] && history.get(other).precedes(history.get(next))) return true;
         }
@@ -153,27 +153,27 @@ class CheckerTest {
 
     /** The models are written independently of the production code. This test checks that the two agree. */
     @Test
-    void theModelsDecideAsTheMetadataDoes() {
+    void modelsAgreeWithProductionMetadata() {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             ClusterImage image = withCounters();
-            Whole state = Whole.of(image);
-            var callers = List.of(new Caller(1, new Random(seed), state), new Caller(2, new Random(-seed), state));
+            MetadataState state = MetadataState.of(image);
+            var generators = List.of(new CallGenerator(1, new Random(seed), state), new CallGenerator(2, new Random(-seed), state));
             for (int i = 0; i < CALLS; i++) {
-                Caller caller = callers.get(i % 2);
-                Call call = caller.next();
-                Model.Step<Whole, CallResult> step = new WholeModel(state).apply(state, call);
+                CallGenerator generator = generators.get(i % 2);
+                Call call = generator.next();
+                Model.Step<MetadataState, CallResult> step = new MetadataModel(state).apply(state, call);
                 state = step.next();
                 if (call instanceof Call.Propose(Command command)) {
                     switch (Decision.decide(image, command)) {
-                        case Decision.Refused _ -> assertThat(step.answer()).as("%s", command).isEqualTo(CallResult.REFUSED);
+                        case Decision.Rejected _ -> assertThat(step.result()).as("%s", command).isEqualTo(CallResult.REJECTED);
                         case Decision.Accepted(var records) -> {
-                            assertThat(step.answer()).as("%s", command).isEqualTo(Whole.answer(records));
+                            assertThat(step.result()).as("%s", command).isEqualTo(MetadataState.resultOf(records));
                             for (MetadataRecord record : records) image = image.apply(record);
                         }
                     }
                 }
-                assertThat(state).as("%s", call).isEqualTo(Whole.of(image));
-                caller.learn(step.answer());
+                assertThat(state).as("%s", call).isEqualTo(MetadataState.of(image));
+                generator.observe(step.result());
             }
         }
     }
@@ -189,9 +189,9 @@ class CheckerTest {
     }
 
     private static List<Command> commands() {
-        var commands = new ArrayList<Command>(List.of(new Command.CreateDatabase(Whole.COUNTERS)));
+        var commands = new ArrayList<Command>(List.of(new Command.CreateDatabase(MetadataState.COUNTERS_DATABASE)));
         for (int i = 0; i < 3; i++) {
-            commands.add(new Command.DeclareCollection(new CollectionName(Whole.COUNTERS, "c" + i), new CollectionSpec(0, ElementType.FLOAT32, null), null));
+            commands.add(new Command.DeclareCollection(new CollectionName(MetadataState.COUNTERS_DATABASE, "c" + i), new CollectionSpec(0, ElementType.FLOAT32, null), null));
         }
         return commands;
     }

@@ -9,14 +9,14 @@ record CounterModel(Counter initial) implements Model<Counter, Call, CallResult>
     @Override
     public Step<Counter, CallResult> apply(Counter state, Call call) {
         return switch (call) {
-            case Call.Read _ -> new Step<>(state, new CallResult.Saw(state));
+            case Call.Read _ -> new Step<>(state, new CallResult.Observed(state));
             case Call.Propose(Command.AllocateIds(CollectionId _, long count, long atLeast)) -> {
                 long first = Math.max(state.nextId(), atLeast);
                 yield new Step<>(new Counter(first + count, state.dimension()), new CallResult.Changed(first));
             }
-            case Call.Propose(Command.FixDimension(CollectionId _, int wanted)) -> {
-                if (state.dimension() == wanted) yield new Step<>(state, CallResult.UNCHANGED);
-                yield state.dimension() == 0 ? new Step<>(new Counter(state.nextId(), wanted), new CallResult.Changed(wanted)) : new Step<>(state, CallResult.REFUSED);
+            case Call.Propose(Command.FixDimension(CollectionId _, int dimension)) -> {
+                if (state.dimension() == dimension) yield new Step<>(state, CallResult.UNCHANGED);
+                yield state.dimension() == 0 ? new Step<>(new Counter(state.nextId(), dimension), new CallResult.Changed(dimension)) : new Step<>(state, CallResult.REJECTED);
             }
             case Call.Propose(Command other) -> throw new IllegalArgumentException("unexpected command: " + other);
         };

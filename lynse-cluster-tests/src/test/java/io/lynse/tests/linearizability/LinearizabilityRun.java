@@ -20,45 +20,45 @@ import org.junit.jupiter.api.Test;
  */
 class LinearizabilityRun {
 
-    private static final long FIRST = Long.getLong("lynse.seed", 1);
+    private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
     private static final int SEEDS = Integer.getInteger("lynse.seeds", 1);
 
     @Test
-    void oneOrderExplainsWhatClientsSaw() throws Exception {
+    void metadataIsLinearizable() throws Exception {
         int passed = 0;
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            String trouble = trouble(seed);
-            if (trouble == null) passed++;
-            else System.out.println("seed " + seed + ": " + trouble);
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+            String failure = runSeed(seed);
+            if (failure == null) passed++;
+            else System.out.println("seed " + seed + ": " + failure);
         }
         System.out.println(passed + " passed, " + (SEEDS - passed) + " failed");
         assertThat(passed).isEqualTo(SEEDS);
     }
 
     /** Runs one seed. Returns a description of the failure, or null if it passed. */
-    private static @Nullable String trouble(long seed) throws IOException, InterruptedException {
-        Path folder = Repository.freshFolder("linearizability-" + seed);
-        long begun = System.nanoTime();
-        LinearizabilityTrial.Record record;
+    private static @Nullable String runSeed(long seed) throws IOException, InterruptedException {
+        Path directory = Repository.freshDirectory("linearizability-" + seed);
+        long start = System.nanoTime();
+        LinearizabilityTrial.Result record;
         try {
-            record = LinearizabilityTrial.run(seed, folder);
+            record = LinearizabilityTrial.run(seed, directory);
         } catch (RuntimeException | AssertionError failed) {
             failed.printStackTrace(System.out);
             return failed.toString();
         }
-        long ran = System.nanoTime();
-        Files.write(folder.resolve("history.txt"), record.lines());
-        String trouble = judge(record.history(), folder);
-        System.out.printf("seed %d: %s; run %.1f s, checked %.1f s%n", seed, record.summary(), (ran - begun) / 1e9, (System.nanoTime() - ran) / 1e9);
-        return trouble != null ? trouble : unnoticed(record.history(), seed);
+        long runEnd = System.nanoTime();
+        Files.write(directory.resolve("history.txt"), record.lines());
+        String failure = checkHistory(record.history(), directory);
+        System.out.printf("seed %d: %s; run %.1f s, checked %.1f s%n", seed, record.summary(), (runEnd - start) / 1e9, (System.nanoTime() - runEnd) / 1e9);
+        return failure != null ? failure : findUndetectedMutation(record.history(), seed);
     }
 
-    private static @Nullable String judge(CallHistory history, Path folder) throws IOException {
+    private static @Nullable String checkHistory(CallHistory history, Path directory) throws IOException {
         return switch (history.check()) {
             case Verdict.Linearizable _ -> history.tornReads().map(reads -> "torn reads: " + reads).orElse(null);
             case Verdict.Undecided(int configurations) -> "undecided after " + configurations + " configurations";
             case Verdict.Violation<Call, CallResult>(var longest, var stuck) -> {
-                Path file = folder.resolve("violation.txt");
+                Path file = directory.resolve("violation.txt");
                 Files.write(file, Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck)).map(Object::toString).toList());
                 yield "the history is not linearizable; see " + file;
             }
@@ -66,10 +66,10 @@ class LinearizabilityRun {
     }
 
     /** Checks that the checker rejects mutations of this history. Otherwise, passing would prove nothing. */
-    private static @Nullable String unnoticed(CallHistory history, long seed) {
+    private static @Nullable String findUndetectedMutation(CallHistory history, long seed) {
         for (Mutation mutation : Mutation.values()) {
-            Optional<CallHistory> wrong = mutation.apply(history, new Random(seed)).map(operations -> new CallHistory(history.before(), operations));
-            if (wrong.isPresent() && wrong.get().check() instanceof Verdict.Linearizable) return "the checker accepted a mutated history: " + mutation;
+            Optional<CallHistory> mutated = mutation.apply(history, new Random(seed)).map(operations -> new CallHistory(history.initial(), operations));
+            if (mutated.isPresent() && mutated.get().check() instanceof Verdict.Linearizable) return "the checker accepted a mutated history: " + mutation;
         }
         return null;
     }

@@ -13,5 +13,5 @@ interface Model<S, C, A> {
 
     Step<S, A> apply(S state, C call);
 
-    record Step<S, A>(S next, A answer) {}
+    record Step<S, A>(S next, A result) {}
 }

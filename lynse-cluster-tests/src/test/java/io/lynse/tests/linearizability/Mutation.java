@@ -3,8 +3,8 @@ package io.lynse.tests.linearizability;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.tests.linearizability.CallResult.Changed;
-import io.lynse.tests.linearizability.CallResult.Saw;
-import io.lynse.tests.linearizability.Operation.Outcome;
+import io.lynse.tests.linearizability.CallResult.Observed;
+import io.lynse.tests.linearizability.HistoryOperation.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,10 +19,10 @@ enum Mutation {
     /** A read misses an allocation that completed before the read began. */
     STALE_READ {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::isAllocation, Mutation::isRead, Operation::precedes).map(found -> {
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::isAllocation, Mutation::isRead, HistoryOperation::precedes).map(found -> {
                 long id = counter(found.first());
-                return replaced(history, found.second(), seen(found.second(), id, firstId(found.first())));
+                return withResult(history, found.second(), readWithNextId(found.second(), id, firstId(found.first())));
             });
         }
     },
@@ -30,10 +30,10 @@ enum Mutation {
     /** A read sees an allocation that began after the read returned. */
     READ_OF_THE_FUTURE {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::isRead, Mutation::isAllocation, Operation::precedes).map(found -> {
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::isRead, Mutation::isAllocation, HistoryOperation::precedes).map(found -> {
                 long id = counter(found.second());
-                return replaced(history, found.first(), seen(found.first(), id, firstId(found.second()) + count(found.second())));
+                return withResult(history, found.first(), readWithNextId(found.first(), id, firstId(found.second()) + count(found.second())));
             });
         }
     },
@@ -41,11 +41,11 @@ enum Mutation {
     /** A read sees a state that never existed. */
     PHANTOM_READ {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::isAllocation, Mutation::isRead, Operation::precedes).map(found -> {
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::isAllocation, Mutation::isRead, HistoryOperation::precedes).map(found -> {
                 long id = counter(found.first());
-                Whole saw = saw(found.second());
-                return replaced(history, found.second(), seen(found.second(), id, saw.counter(id).nextId() + 1));
+                MetadataState observed = observed(found.second());
+                return withResult(history, found.second(), readWithNextId(found.second(), id, observed.counter(id).nextId() + 1));
             });
         }
     },
@@ -53,33 +53,33 @@ enum Mutation {
     /** Two sequential reads have their results swapped. */
     READS_SWAPPED {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::isRead, Mutation::isRead, (first, second) -> first.precedes(second)
-                    && !saw(first).counters().equals(saw(second).counters())).map(found -> {
-                        var swapped = replaced(history, found.first(), new Saw(saw(found.second())));
-                        return replaced(new CallHistory(history.before(), swapped), found.second(), new Saw(saw(found.first())));
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::isRead, Mutation::isRead, (first, second) -> first.precedes(second)
+                    && !observed(first).counters().equals(observed(second).counters())).map(found -> {
+                        var swapped = withResult(history, found.first(), new Observed(observed(found.second())));
+                        return withResult(new CallHistory(history.initial(), swapped), found.second(), new Observed(observed(found.first())));
                     });
         }
     },
 
     /** The same ids are allocated twice. */
-    IDS_GIVEN_TWICE {
+    IDS_ALLOCATED_TWICE {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::isAllocation, Mutation::isAllocation, (first, second) -> first.precedes(second) && counter(first) == counter(second))
-                    .map(found -> replaced(history, found.second(), new Changed(firstId(found.first()))));
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::isAllocation, Mutation::isAllocation, (first, second) -> first.precedes(second) && counter(first) == counter(second))
+                    .map(found -> withResult(history, found.second(), new Changed(firstId(found.first()))));
         }
     },
 
     /** A lease acquisition that succeeded, and that a read observed, is reported as rejected. The call was made only once, so no call with an unknown outcome can explain the read. */
-    REFUSED_THOUGH_DONE {
+    APPLIED_BUT_REJECTED {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, took -> tookLease(took) && once(history, took.call()), Mutation::isRead, (took, read) ->
-                    answer(took).equals(new Changed(saw(read).control().lease()))).map(found -> replaced(history, found.first(), CallResult.REFUSED));
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, acquired -> acquiredLease(acquired) && calledOnce(history, acquired.call()), Mutation::isRead, (acquired, read) ->
+                    result(acquired).equals(new Changed(observed(read).control().lease()))).map(found -> withResult(history, found.first(), CallResult.REJECTED));
         }
 
-        private static boolean once(CallHistory history, Call call) {
+        private static boolean calledOnce(CallHistory history, Call call) {
             return history.operations().stream().filter(operation -> operation.call().equals(call)).count() == 1;
         }
     },
@@ -87,19 +87,19 @@ enum Mutation {
     /** Two clients both acquire the same lease epoch. */
     TWO_HOLDERS {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::tookLease, Mutation::wasRefusedLease, (took, refused) -> acquire(took).seen().equals(acquire(refused).seen()))
-                    .map(found -> replaced(history, found.second(), new Changed(
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::acquiredLease, Mutation::isRejectedAcquisition, (acquired, rejected) -> acquire(acquired).seen().equals(acquire(rejected).seen()))
+                    .map(found -> withResult(history, found.second(), new Changed(
                             new LeaseImage(acquire(found.second()).seen().next(), acquire(found.second()).holder(), 0))));
         }
     },
 
     /** An allocation took effect although it was reported as not executed. */
-    DONE_THOUGH_DENIED {
+    APPLIED_BUT_NOT_RECORDED {
         @Override
-        Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random) {
-            return pair(history, random, Mutation::isAllocation, Mutation::isRead, (given, read) ->
-                    saw(read).counter(counter(given)).nextId() == firstId(given) + count(given)).map(found -> {
+        Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random) {
+            return findPair(history, random, Mutation::isAllocation, Mutation::isRead, (allocated, read) ->
+                    observed(read).counter(counter(allocated)).nextId() == firstId(allocated) + count(allocated)).map(found -> {
                 var left = new ArrayList<>(history.operations());
                 left.remove(found.first());
                 return left;
@@ -107,83 +107,83 @@ enum Mutation {
         }
     };
 
-    private record Pair(Operation<Call, CallResult> first, Operation<Call, CallResult> second) {}
+    private record Pair(HistoryOperation<Call, CallResult> first, HistoryOperation<Call, CallResult> second) {}
 
     /** Returns the mutated operations, or empty if the mutation does not apply to this history. */
-    abstract Optional<List<Operation<Call, CallResult>>> apply(CallHistory history, Random random);
+    abstract Optional<List<HistoryOperation<Call, CallResult>>> apply(CallHistory history, Random random);
 
-    private static Optional<Pair> pair(
-            CallHistory history, Random random, Predicate<Operation<Call, CallResult>> first, Predicate<Operation<Call, CallResult>> second,
-            BiPredicate<Operation<Call, CallResult>, Operation<Call, CallResult>> both) {
-        var shuffled = new ArrayList<>(history.operations().stream().filter(operation -> operation.outcome() instanceof Outcome.Answered).toList());
+    private static Optional<Pair> findPair(
+            CallHistory history, Random random, Predicate<HistoryOperation<Call, CallResult>> first, Predicate<HistoryOperation<Call, CallResult>> second,
+            BiPredicate<HistoryOperation<Call, CallResult>, HistoryOperation<Call, CallResult>> relation) {
+        var shuffled = new ArrayList<>(history.operations().stream().filter(operation -> operation.outcome() instanceof Outcome.Completed).toList());
         Collections.shuffle(shuffled, random);
-        List<Operation<Call, CallResult>> seconds = shuffled.stream().filter(second).toList();
-        for (Operation<Call, CallResult> one : shuffled) {
+        List<HistoryOperation<Call, CallResult>> seconds = shuffled.stream().filter(second).toList();
+        for (HistoryOperation<Call, CallResult> one : shuffled) {
             if (!first.test(one)) continue;
-            for (Operation<Call, CallResult> other : seconds) {
-                if (one != other && both.test(one, other)) return Optional.of(new Pair(one, other));
+            for (HistoryOperation<Call, CallResult> other : seconds) {
+                if (one != other && relation.test(one, other)) return Optional.of(new Pair(one, other));
             }
         }
         return Optional.empty();
     }
 
-    private static List<Operation<Call, CallResult>> replaced(CallHistory history, Operation<Call, CallResult> wrong, CallResult answer) {
+    private static List<HistoryOperation<Call, CallResult>> withResult(CallHistory history, HistoryOperation<Call, CallResult> target, CallResult result) {
         var operations = new ArrayList<>(history.operations());
-        operations.set(operations.indexOf(wrong), wrong.answering(answer));
+        operations.set(operations.indexOf(target), target.withResult(result));
         return operations;
     }
 
-    private static CallResult answer(Operation<Call, CallResult> operation) {
-        if (operation.outcome() instanceof Outcome.Answered<CallResult>(CallResult answer, _)) return answer;
+    private static CallResult result(HistoryOperation<Call, CallResult> operation) {
+        if (operation.outcome() instanceof Outcome.Completed<CallResult>(CallResult result, _)) return result;
         throw new IllegalArgumentException("operation did not complete: " + operation);
     }
 
-    private static boolean isRead(Operation<Call, CallResult> operation) {
+    private static boolean isRead(HistoryOperation<Call, CallResult> operation) {
         return operation.call() instanceof Call.Read;
     }
 
-    private static Whole saw(Operation<Call, CallResult> read) {
-        if (answer(read) instanceof Saw(Whole state)) return state;
+    private static MetadataState observed(HistoryOperation<Call, CallResult> read) {
+        if (result(read) instanceof Observed(MetadataState state)) return state;
         throw new IllegalArgumentException("not a read: " + read);
     }
 
-    private static CallResult seen(Operation<Call, CallResult> read, long counter, long nextId) {
-        Whole saw = saw(read);
-        return new Saw(saw.with(counter, new Counter(nextId, saw.counter(counter).dimension())));
+    private static CallResult readWithNextId(HistoryOperation<Call, CallResult> read, long counter, long nextId) {
+        MetadataState observed = observed(read);
+        return new Observed(observed.with(counter, new Counter(nextId, observed.counter(counter).dimension())));
     }
 
-    private static boolean isAllocation(Operation<Call, CallResult> operation) {
+    private static boolean isAllocation(HistoryOperation<Call, CallResult> operation) {
         return operation.call() instanceof Call.Propose(Command.AllocateIds _);
     }
 
-    private static Command.AllocateIds allocation(Operation<Call, CallResult> operation) {
+    private static Command.AllocateIds allocation(HistoryOperation<Call, CallResult> operation) {
         if (operation.call() instanceof Call.Propose(Command.AllocateIds allocate)) return allocate;
         throw new IllegalArgumentException("not an allocation: " + operation);
     }
 
-    private static long counter(Operation<Call, CallResult> operation) {
+    private static long counter(HistoryOperation<Call, CallResult> operation) {
         return allocation(operation).collection().value();
     }
 
-    private static long count(Operation<Call, CallResult> operation) {
+    private static long count(HistoryOperation<Call, CallResult> operation) {
         return allocation(operation).count();
     }
 
-    private static long firstId(Operation<Call, CallResult> operation) {
-        if (answer(operation) instanceof Changed(Long first)) return first;
+    private static long firstId(HistoryOperation<Call, CallResult> operation) {
+        if (result(operation) instanceof Changed(Long first)) return first;
         throw new IllegalArgumentException("not an allocation: " + operation);
     }
 
-    private static Command.AcquireLease acquire(Operation<Call, CallResult> operation) {
+    private static Command.AcquireLease acquire(HistoryOperation<Call, CallResult> operation) {
         if (operation.call() instanceof Call.Propose(Command.AcquireLease acquire)) return acquire;
         throw new IllegalArgumentException("not a lease acquisition: " + operation);
     }
 
-    private static boolean tookLease(Operation<Call, CallResult> operation) {
-        return operation.call() instanceof Call.Propose(Command.AcquireLease _) && answer(operation) instanceof Changed;
+    private static boolean acquiredLease(HistoryOperation<Call, CallResult> operation) {
+        return operation.call() instanceof Call.Propose(Command.AcquireLease _) && result(operation) instanceof Changed;
     }
 
-    private static boolean wasRefusedLease(Operation<Call, CallResult> operation) {
-        return operation.call() instanceof Call.Propose(Command.AcquireLease _) && answer(operation) instanceof CallResult.Refused;
+    private static boolean isRejectedAcquisition(HistoryOperation<Call, CallResult> operation) {
+        return operation.call() instanceof Call.Propose(Command.AcquireLease _) && result(operation) instanceof CallResult.Rejected;
     }
 }

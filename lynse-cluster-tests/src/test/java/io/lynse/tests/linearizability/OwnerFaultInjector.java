@@ -13,79 +13,79 @@ import java.util.function.LongSupplier;
 /** Injects a schedule of faults from a single thread. Afterwards all owners are running and all links work. */
 final class OwnerFaultInjector {
 
-    private static final long AGAIN_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
 
     private interface Action {
         void run() throws IOException, InterruptedException;
     }
 
-    private record Due(long nanos, Action action) {}
+    private record ScheduledAction(long nanos, Action action) {}
 
     private final ProxyNetwork network;
     private final OwnerProcesses owners;
-    private final LongSupplier answers;
+    private final LongSupplier completedCalls;
     private final Random random;
-    private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
-    private final BitSet ailing = new BitSet(); // owners that are killed or paused, and must get no further signal
-    private final List<String> told = new ArrayList<>();
-    private final long begun = System.nanoTime();
+    private final PriorityQueue<ScheduledAction> scheduled = new PriorityQueue<>(Comparator.comparingLong(ScheduledAction::nanos));
+    private final BitSet affected = new BitSet(); // owners that are killed or paused, and must get no further signal
+    private final List<String> history = new ArrayList<>();
+    private final long startNanos = System.nanoTime();
 
     /**
      * Creates an injector.
      *
-     * @param answers supplies the number of calls that clients have completed
+     * @param completedCalls supplies the number of calls that clients have completed
      */
-    OwnerFaultInjector(ProxyNetwork network, OwnerProcesses owners, LongSupplier answers, Random random) {
+    OwnerFaultInjector(ProxyNetwork network, OwnerProcesses owners, LongSupplier completedCalls, Random random) {
         this.network = network;
         this.owners = owners;
-        this.answers = answers;
+        this.completedCalls = completedCalls;
         this.random = random;
     }
 
     /** Injects the faults. After the last one has ended, returns the history, one line per event. */
-    List<String> carryOut(List<OwnerFault> plan) throws IOException, InterruptedException {
+    List<String> injectAll(List<OwnerFault> plan) throws IOException, InterruptedException {
         for (OwnerFault fault : plan) {
-            long enough = answers.getAsLong() + fault.answers();
-            long patient = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.patienceMillis());
-            do carryOutDue(AGAIN_MILLIS); while (answers.getAsLong() < enough && System.nanoTime() < patient);
+            long targetCalls = completedCalls.getAsLong() + fault.afterCalls();
+            long latestStartNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.delayMillisMax());
+            do runDueActions(POLL_MILLIS); while (completedCalls.getAsLong() < targetCalls && System.nanoTime() < latestStartNanos);
             begin(fault);
         }
-        while (!due.isEmpty()) carryOutDue(AGAIN_MILLIS);
-        return told;
+        while (!scheduled.isEmpty()) runDueActions(POLL_MILLIS);
+        return history;
     }
 
-    private void carryOutDue(long millis) throws IOException, InterruptedException {
+    private void runDueActions(long millis) throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(millis);
-        while (!due.isEmpty() && due.element().nanos() <= System.nanoTime()) due.remove().action().run();
+        while (!scheduled.isEmpty() && scheduled.element().nanos() <= System.nanoTime()) scheduled.remove().action().run();
     }
 
-    private void in(long millis, Action action) {
-        due.add(new Due(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), action));
+    private void schedule(long millis, Action action) {
+        scheduled.add(new ScheduledAction(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), action));
     }
 
     private void begin(OwnerFault fault) throws IOException, InterruptedException {
-        int wanted = fault.leader() ? owners.leader().orElse(fault.owner()) : fault.owner();
-        int owner = ailing.get(wanted) && fault.kind() != OwnerFault.Kind.CUT ? ailing.nextClearBit(0) : wanted;
+        int preferred = fault.targetsLeader() ? owners.leader().orElse(fault.owner()) : fault.owner();
+        int owner = affected.get(preferred) && fault.kind() != OwnerFault.Kind.PARTITION ? affected.nextClearBit(0) : preferred;
         if (owner >= OwnerProcesses.COUNT) {
-            in(AGAIN_MILLIS, () -> begin(fault));
+            schedule(POLL_MILLIS, () -> begin(fault));
             return;
         }
         Action end = switch (fault.kind()) {
             case KILL -> kill(owner);
             case PAUSE -> pause(owner);
-            case CUT -> cut(owner);
+            case PARTITION -> partition(owner);
         };
-        in(fault.lastsMillis(), end);
+        schedule(fault.durationMillis(), end);
     }
 
     private Action kill(int owner) throws InterruptedException {
-        tell(owner, "is killed");
-        ailing.set(owner);
+        log(owner, "is killed");
+        affected.set(owner);
         owners.get(owner).kill();
         // Otherwise the proxies would accept connections for the dead owner and then break them.
-        network.to(owner).forEach(link -> link.cut(Link.Cut.REFUSING));
+        network.to(owner).forEach(link -> link.fail(ProxyLink.FailureMode.RESET));
         return () -> {
-            tell(owner, "starts");
+            log(owner, "starts");
             owners.get(owner).start();
             awaitUp(owner);
         };
@@ -93,38 +93,38 @@ final class OwnerFaultInjector {
 
     private void awaitUp(int owner) {
         if (!owners.get(owner).isListening()) {
-            in(AGAIN_MILLIS, () -> awaitUp(owner));
+            schedule(POLL_MILLIS, () -> awaitUp(owner));
             return;
         }
-        network.to(owner).forEach(link -> link.heal(Link.Cut.REFUSING));
-        ailing.clear(owner);
-        tell(owner, "is up");
+        network.to(owner).forEach(link -> link.heal(ProxyLink.FailureMode.RESET));
+        affected.clear(owner);
+        log(owner, "is up");
     }
 
     private Action pause(int owner) throws IOException, InterruptedException {
-        tell(owner, "is paused");
-        ailing.set(owner);
+        log(owner, "is paused");
+        affected.set(owner);
         owners.get(owner).pause();
         return () -> {
             owners.get(owner).resume();
-            ailing.clear(owner);
-            tell(owner, "is resumed");
+            affected.clear(owner);
+            log(owner, "is resumed");
         };
     }
 
-    private Action cut(int owner) {
-        CutShape shape = CutShape.values()[random.nextInt(CutShape.values().length)];
-        Link.Cut how = Link.Cut.values()[random.nextInt(Link.Cut.values().length)];
-        List<Link> links = shape.links(network, owner, (owner + 1 + random.nextInt(OwnerProcesses.COUNT - 1)) % OwnerProcesses.COUNT);
-        links.forEach(link -> link.cut(how));
-        tell(owner, "is partitioned " + shape + ", " + how);
+    private Action partition(int owner) {
+        PartitionShape shape = PartitionShape.values()[random.nextInt(PartitionShape.values().length)];
+        ProxyLink.FailureMode mode = ProxyLink.FailureMode.values()[random.nextInt(ProxyLink.FailureMode.values().length)];
+        List<ProxyLink> links = shape.links(network, owner, (owner + 1 + random.nextInt(OwnerProcesses.COUNT - 1)) % OwnerProcesses.COUNT);
+        links.forEach(link -> link.fail(mode));
+        log(owner, "is partitioned " + shape + ", " + mode);
         return () -> {
-            links.forEach(link -> link.heal(how));
-            tell(owner, "is no longer partitioned " + shape + ", " + how);
+            links.forEach(link -> link.heal(mode));
+            log(owner, "is no longer partitioned " + shape + ", " + mode);
         };
     }
 
-    private void tell(int owner, String what) {
-        told.add("%8.3f s  %s %s".formatted((System.nanoTime() - begun) / 1e9, ProxyNetwork.name(owner), what));
+    private void log(int owner, String event) {
+        history.add("%8.3f s  %s %s".formatted((System.nanoTime() - startNanos) / 1e9, ProxyNetwork.name(owner), event));
     }
 }

@@ -8,17 +8,17 @@ import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.grpc.Credentials;
-import io.lynse.shard.grpc.FileCalls;
+import io.lynse.shard.grpc.GrpcSnapshotSources;
 import io.lynse.shard.grpc.GrpcServer;
 import io.lynse.shard.grpc.GrpcSettings;
 import io.lynse.shard.grpc.NodeChannels;
-import io.lynse.shard.grpc.OwnerCalls;
-import io.lynse.shard.grpc.PeerCalls;
+import io.lynse.shard.grpc.GrpcGroupMetadata;
+import io.lynse.shard.grpc.GrpcPeers;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
 import io.lynse.shard.replica.MemberDriver;
-import io.lynse.shard.replica.Refill;
+import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import java.io.IOException;
@@ -44,12 +44,12 @@ final class OwnerMain {
     static void main(String[] args) throws IOException {
         Engine engine = Engine.open(EngineSettings.of(Path.of(args[0])).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
-        var refill = new Refill(
-                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new FileCalls(engine.nodeId(), NodeChannels.bearing(null, Tls.NONE)),
+        var rebuild = new ReplicaRebuild(
+                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new GrpcSnapshotSources(engine.nodeId(), NodeChannels.factory(null, Tls.NONE)),
                 new HybridClock(System::currentTimeMillis));
         var member = MemberDriver.start(
-                engine.storage(), membership, refill, new PeerCalls(NodeChannels.bearing(null, Tls.NONE)), new OwnerCalls(NodeChannels.bearing(null, Tls.NONE)), MemberDriver.SETTINGS, System::nanoTime);
-        var owner = MetadataOwner.start(engine.directory().resolve("metadata"), engine.nodeId(), SETTINGS, NodeChannels.bearing(null, Tls.NONE));
+                engine.storage(), membership, rebuild, new GrpcPeers(NodeChannels.factory(null, Tls.NONE)), new GrpcGroupMetadata(NodeChannels.factory(null, Tls.NONE)), MemberDriver.SETTINGS, System::nanoTime);
+        var owner = MetadataOwner.start(engine.directory().resolve("metadata"), engine.nodeId(), SETTINGS, NodeChannels.factory(null, Tls.NONE));
         var budget = new MemoryBudget("on the heap", REQUEST_BYTES_MAX);
         GrpcServer.start(
                 engine, membership, member, owner, () -> new RequestMemory(budget, budget), new GrpcSettings(true, 0, null), CatchUpSettings.DEFAULT, new Credentials(ApiKeys.NONE, Tls.NONE), "test",

@@ -25,38 +25,38 @@ final class OwnerProcess implements AutoCloseable {
             "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Dlogback.configurationFile=logback-owner.xml");
 
     private final int number;
-    private final Path folder;
+    private final Path directory;
     private final ProxyNetwork network;
     private @Nullable LynseProcess process;
 
-    OwnerProcess(int number, Path folder, ProxyNetwork network) throws IOException {
+    OwnerProcess(int number, Path directory, ProxyNetwork network) throws IOException {
         this.number = number;
-        this.folder = folder;
+        this.directory = directory;
         this.network = network;
-        Files.writeString(hosts(), network.hosts(number));
+        Files.writeString(hostsFile(), network.hosts(number));
     }
 
-    private Path hosts() {
-        return folder.resolve("hosts-" + number);
+    private Path hostsFile() {
+        return directory.resolve("hosts-" + number);
     }
 
     /** Starts the process without waiting for it. */
     void start() throws IOException {
         var command = new ArrayList<>(JVM);
-        command.add("-Djdk.net.hosts.file=" + hosts());
-        command.addAll(classes());
+        command.add("-Djdk.net.hosts.file=" + hostsFile());
+        command.addAll(classPathOptions());
         command.add(OwnerMain.class.getName());
-        command.addAll(List.of(folder.resolve(ProxyNetwork.name(number)).toString(), Integer.toString(network.address(number).getPort())));
-        process = LynseProcess.startJvm(ProxyNetwork.name(number), folder, command);
+        command.addAll(List.of(directory.resolve(ProxyNetwork.name(number)).toString(), Integer.toString(network.address(number).getPort())));
+        process = LynseProcess.startJvm(ProxyNetwork.name(number), directory, command);
     }
 
     /** Returns the class path options. With {@code -Dlynse.packed=true}, after a build, they use the packaged shard node and its CDS archive, which cuts the startup time by a third. Otherwise they use the compiled classes, which may be newer. */
-    private static List<String> classes() {
+    private static List<String> classPathOptions() {
         Path packed = Repository.root().resolve("lynse-shard-service/target/start");
         Path archive = packed.resolve("classes.jsa");
         if (!Boolean.getBoolean("lynse.packed")) return List.of("-cp", System.getProperty("java.class.path"));
-        String own = OwnerMain.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-        return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", packed.resolve("app.jar") + File.pathSeparator + own);
+        String testClasses = OwnerMain.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+        return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", packed.resolve("app.jar") + File.pathSeparator + testClasses);
     }
 
     void awaitListening() {

@@ -21,14 +21,14 @@ import java.util.stream.IntStream;
 final class OwnerProcesses implements AutoCloseable {
 
     static final int COUNT = 3;
-    private static final long PATIENCE_MILLIS = 300;
+    private static final long TIMEOUT_MILLIS = 300;
 
     private final List<OwnerProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    OwnerProcesses(Path folder, ProxyNetwork network) throws IOException {
+    OwnerProcesses(Path directory, ProxyNetwork network) throws IOException {
         for (int owner = 0; owner < COUNT; owner++) {
-            processes.add(new OwnerProcess(owner, folder, network));
+            processes.add(new OwnerProcess(owner, directory, network));
             channels.add(NettyChannelBuilder.forAddress(network.address(owner)).usePlaintext().build());
         }
     }
@@ -44,17 +44,17 @@ final class OwnerProcesses implements AutoCloseable {
 
     /** Returns the owner that claims to be the leader in the highest term, or empty if no responding owner does. */
     Optional<Integer> leader() {
-        record Led(int owner, OwnerReport report) {}
-        var led = new ArrayList<Led>();
+        record LeaderClaim(int owner, OwnerReport report) {}
+        var claims = new ArrayList<LeaderClaim>();
         for (int owner = 0; owner < COUNT; owner++) {
             try {
                 OwnerReport report = stub(owner).describe(DescribeOwnerRequest.getDefaultInstance());
-                if (report.getRole().equals("leader")) led.add(new Led(owner, report));
-            } catch (StatusRuntimeException silent) {
+                if (report.getRole().equals("leader")) claims.add(new LeaderClaim(owner, report));
+            } catch (StatusRuntimeException unresponsive) {
                 channels.get(owner).resetConnectBackoff();
             }
         }
-        return led.stream().max(Comparator.comparingLong((Led each) -> each.report().getTerm())).map(Led::owner);
+        return claims.stream().max(Comparator.comparingLong((LeaderClaim each) -> each.report().getTerm())).map(LeaderClaim::owner);
     }
 
     /** Returns each owner's local image, without consulting the quorum. */
@@ -66,7 +66,7 @@ final class OwnerProcesses implements AutoCloseable {
     }
 
     private MetadataOwnerGrpc.MetadataOwnerBlockingStub stub(int owner) {
-        return MetadataOwnerGrpc.newBlockingStub(channels.get(owner)).withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        return MetadataOwnerGrpc.newBlockingStub(channels.get(owner)).withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

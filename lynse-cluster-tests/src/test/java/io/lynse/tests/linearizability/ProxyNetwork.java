@@ -18,12 +18,12 @@ import java.util.stream.IntStream;
  */
 final class ProxyNetwork implements AutoCloseable {
 
-    private static final int GRPC_ABOVE_HTTP = 10_000;
+    private static final int GRPC_PORT_OFFSET = 10_000;
 
     private record Pair(int caller, int owner) {}
 
     private final List<Integer> httpPorts;
-    private final Map<Pair, Link> links = new HashMap<>();
+    private final Map<Pair, ProxyLink> links = new HashMap<>();
 
     /**
      * Starts the proxies. Callers are numbered from 0, with the owners first.
@@ -34,7 +34,7 @@ final class ProxyNetwork implements AutoCloseable {
         httpPorts = FreePorts.find(owners);
         for (int caller = 0; caller < owners + others; caller++) {
             for (int owner = 0; owner < owners; owner++) {
-                if (caller != owner) links.put(new Pair(caller, owner), new Link(entrance(caller, owner), address(owner)));
+                if (caller != owner) links.put(new Pair(caller, owner), new ProxyLink(proxyAddress(caller, owner), address(owner)));
             }
         }
     }
@@ -54,28 +54,28 @@ final class ProxyNetwork implements AutoCloseable {
 
     /** Returns the address on which the owner itself listens. */
     InetSocketAddress address(int owner) {
-        return new InetSocketAddress("127.0.0.1", httpPort(owner) + GRPC_ABOVE_HTTP);
+        return new InetSocketAddress("127.0.0.1", httpPort(owner) + GRPC_PORT_OFFSET);
     }
 
     /** Returns the address of the proxy through which a caller reaches an owner. */
-    InetSocketAddress entrance(int caller, int owner) {
-        return new InetSocketAddress("127.0." + (caller + 1) + "." + (owner + 1), httpPort(owner) + GRPC_ABOVE_HTTP);
+    InetSocketAddress proxyAddress(int caller, int owner) {
+        return new InetSocketAddress("127.0." + (caller + 1) + "." + (owner + 1), httpPort(owner) + GRPC_PORT_OFFSET);
     }
 
     /** Returns the host names as one owner resolves them, in {@code /etc/hosts} format. */
     String hosts(int caller) {
         return IntStream.range(0, httpPorts.size())
-                .mapToObj(owner -> (owner == caller ? address(owner) : entrance(caller, owner)).getAddress().getHostAddress() + " " + name(owner) + "\n")
+                .mapToObj(owner -> (owner == caller ? address(owner) : proxyAddress(caller, owner)).getAddress().getHostAddress() + " " + name(owner) + "\n")
                 .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
     }
 
-    Link link(int caller, int owner) {
+    ProxyLink link(int caller, int owner) {
         return Objects.requireNonNull(links.get(new Pair(caller, owner)), () -> caller + " to " + owner);
     }
 
     /** Returns the links from all callers to an owner. */
-    List<Link> to(int owner) {
-        var found = new ArrayList<Link>();
+    List<ProxyLink> to(int owner) {
+        var found = new ArrayList<ProxyLink>();
         links.forEach((pair, link) -> {
             if (pair.owner() == owner) found.add(link);
         });
@@ -83,17 +83,17 @@ final class ProxyNetwork implements AutoCloseable {
     }
 
     /** Returns the links from the other owners to this owner. */
-    List<Link> fromOwnersTo(int owner) {
+    List<ProxyLink> fromOwnersTo(int owner) {
         return IntStream.range(0, httpPorts.size()).filter(caller -> caller != owner).mapToObj(caller -> link(caller, owner)).toList();
     }
 
     /** Returns the links from this owner to the other owners. */
-    List<Link> toOwnersFrom(int owner) {
+    List<ProxyLink> toOwnersFrom(int owner) {
         return IntStream.range(0, httpPorts.size()).filter(other -> other != owner).mapToObj(other -> link(owner, other)).toList();
     }
 
     @Override
     public void close() {
-        links.values().forEach(Link::close);
+        links.values().forEach(ProxyLink::close);
     }
 }

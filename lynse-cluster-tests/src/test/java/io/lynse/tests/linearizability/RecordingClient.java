@@ -9,88 +9,88 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Makes calls sequentially and records their results and times. */
 final class RecordingClient implements Runnable {
 
-    private static final int PAUSE_MILLIS_MAX = 25;
-    private static final int PAUSE_MILLIS_MAX_IN_TROUBLE = 200;
+    private static final int DELAY_MILLIS_MAX = 25;
+    private static final int BACKOFF_MILLIS_MAX = 200;
 
     private final int number;
-    private final Caller caller;
-    private final Door door;
+    private final CallGenerator generator;
+    private final MetadataEndpoint endpoint;
     private final Random random;
-    private final List<Operation<Call, CallResult>> operations = new CopyOnWriteArrayList<>();
-    private final List<String> denied = new CopyOnWriteArrayList<>();
-    private volatile boolean enough;
-    private volatile long answers; // written only by the client's own thread
+    private final List<HistoryOperation<Call, CallResult>> operations = new CopyOnWriteArrayList<>();
+    private final List<String> notExecuted = new CopyOnWriteArrayList<>();
+    private volatile boolean stop;
+    private volatile long completedCount; // written only by the client's own thread
 
-    RecordingClient(int number, Whole before, Door door, Random random) {
+    RecordingClient(int number, MetadataState before, MetadataEndpoint endpoint, Random random) {
         this.number = number;
-        this.caller = new Caller(number, new Random(random.nextLong()), before);
-        this.door = door;
+        this.generator = new CallGenerator(number, new Random(random.nextLong()), before);
+        this.endpoint = endpoint;
         this.random = random;
     }
 
-    List<Operation<Call, CallResult>> operations() {
+    List<HistoryOperation<Call, CallResult>> operations() {
         return operations;
     }
 
-    long answers() {
-        return answers;
+    long completedCount() {
+        return completedCount;
     }
 
     /** Returns the calls that were reported as not executed. If one took effect anyway, the history is not linearizable. */
-    List<String> denied() {
-        return denied;
+    List<String> notExecuted() {
+        return notExecuted;
     }
 
-    void enough() {
-        enough = true;
+    void stop() {
+        stop = true;
     }
 
     @Override
     public void run() {
-        while (!enough) {
-            int pauseMillisMax = PAUSE_MILLIS_MAX;
-            Call call = caller.next();
+        while (!stop) {
+            int delayMillisMax = DELAY_MILLIS_MAX;
+            Call call = generator.next();
             long invoked = System.nanoTime();
             try {
-                answered(call, invoked, door.ask(call));
+                recordResult(call, invoked, endpoint.execute(call));
             } catch (LynseException failed) {
                 failed(call, invoked, failed);
-                pauseMillisMax = PAUSE_MILLIS_MAX_IN_TROUBLE;
+                delayMillisMax = BACKOFF_MILLIS_MAX;
             }
             try {
-                Thread.sleep(random.nextInt(pauseMillisMax));
-            } catch (InterruptedException stopped) {
+                Thread.sleep(random.nextInt(delayMillisMax));
+            } catch (InterruptedException interrupted) {
                 return;
             }
         }
     }
 
     /** Records a final read, after all faults have ended. */
-    boolean readsLast() {
+    boolean finalRead() {
         long invoked = System.nanoTime();
-        answered(new Call.Read(), invoked, door.ask(new Call.Read()));
+        recordResult(new Call.Read(), invoked, endpoint.execute(new Call.Read()));
         return true;
     }
 
-    private void answered(Call call, long invoked, CallResult answer) {
-        operations.add(Operation.answered(number, call, invoked, answer, System.nanoTime()));
-        answers++;
-        caller.learn(answer);
+    private void recordResult(Call call, long invoked, CallResult result) {
+        operations.add(HistoryOperation.completed(number, call, invoked, result, System.nanoTime()));
+        completedCount++;
+        generator.observe(result);
     }
 
     private void failed(Call call, long invoked, LynseException failed) {
         LynseError error = failed.error();
         if (call instanceof Call.Propose) {
             switch (error) {
-                case LynseError.InvalidArgument _, LynseError.NotFound _, LynseError.AlreadyExists _, LynseError.Conflict _ -> answered(call, invoked, CallResult.REFUSED);
-                case LynseError.OutcomeUnknown _ -> operations.add(Operation.unknown(number, call, invoked));
-                case LynseError.Unavailable _, LynseError.Overloaded _ -> denied.add(call + ": " + error.message());
+                case LynseError.InvalidArgument _, LynseError.NotFound _, LynseError.AlreadyExists _, LynseError.Conflict _ -> recordResult(call, invoked, CallResult.REJECTED);
+                case LynseError.OutcomeUnknown _ -> operations.add(HistoryOperation.unknown(number, call, invoked));
+                case LynseError.Unavailable _, LynseError.Overloaded _ -> notExecuted.add(call + ": " + error.message());
                 default -> throw failed;
             }
             return;
         }
         switch (error) {
-            case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.DeadlineExceeded _ -> denied.add(call + ": " + error.message());
+            case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.DeadlineExceeded _ -> notExecuted.add(call + ": " + error.message());
             default -> throw failed;
         }
     }

@@ -12,64 +12,64 @@ import java.util.TreeSet;
 /** Generates a history for an object that executes each call atomically, so the history is linearizable by construction. It depends only on the seed. */
 final class SimulatedHistory {
 
-    static final Whole BEFORE = new Whole(
-            new Control(LeaseImage.NONE, new TreeSet<>(), new TreeMap<>(), 4), Map.of(1L, new Counter(0, 0), 2L, new Counter(0, 0), 3L, new Counter(0, 4)));
+    static final MetadataState INITIAL = new MetadataState(
+            new ControlState(LeaseImage.NONE, new TreeSet<>(), new TreeMap<>(), 4), Map.of(1L, new Counter(0, 0), 2L, new Counter(0, 0), 3L, new Counter(0, 4)));
 
-    private static final int TAKES_MAX = 50;
-    private static final int TAKES_MAX_UNHEARD = 2_000;
+    private static final int DELAY_MAX = 50;
+    private static final int UNKNOWN_CALL_DELAY_MAX = 2_000;
 
-    private record Event(long time, Runnable what) {}
+    private record Event(long time, Runnable action) {}
 
     private final Random random;
-    private final double unknown;
-    private final WholeModel model = new WholeModel(BEFORE);
+    private final double unknownFraction;
+    private final MetadataModel model = new MetadataModel(INITIAL);
     private final PriorityQueue<Event> events = new PriorityQueue<>((a, b) -> Long.compare(a.time(), b.time()));
-    private final List<Operation<Call, CallResult>> operations = new ArrayList<>();
-    private Whole state = BEFORE;
-    private int asked;
+    private final List<HistoryOperation<Call, CallResult>> operations = new ArrayList<>();
+    private MetadataState state = INITIAL;
+    private int invokedCalls;
 
-    private SimulatedHistory(long seed, double unknown) {
+    private SimulatedHistory(long seed, double unknownFraction) {
         this.random = new Random(seed);
-        this.unknown = unknown;
+        this.unknownFraction = unknownFraction;
     }
 
     /**
      * Generates a history.
      *
-     * @param unknown the fraction of calls with an unknown outcome; half of them take effect, some much later
+     * @param unknownFraction the fraction of calls with an unknown outcome; half of them take effect, some much later
      */
-    static CallHistory of(long seed, int clients, int calls, double unknown) {
-        var simulation = new SimulatedHistory(seed, unknown);
+    static CallHistory of(long seed, int clients, int calls, double unknownFraction) {
+        var simulation = new SimulatedHistory(seed, unknownFraction);
         for (int client = 0; client < clients; client++) {
             int number = client;
-            var caller = new Caller(client, new Random(simulation.random.nextLong()), BEFORE);
-            simulation.at(client, () -> simulation.ask(number, caller, number, calls));
+            var generator = new CallGenerator(client, new Random(simulation.random.nextLong()), INITIAL);
+            simulation.schedule(client, () -> simulation.invoke(number, generator, number, calls));
         }
-        while (!simulation.events.isEmpty()) simulation.events.remove().what().run();
-        return new CallHistory(BEFORE, simulation.operations);
+        while (!simulation.events.isEmpty()) simulation.events.remove().action().run();
+        return new CallHistory(INITIAL, simulation.operations);
     }
 
-    private void at(long time, Runnable what) {
-        events.add(new Event(time, what));
+    private void schedule(long time, Runnable action) {
+        events.add(new Event(time, action));
     }
 
-    private void ask(int client, Caller caller, long now, int calls) {
-        if (asked++ >= calls) return;
-        Call call = caller.next();
-        long effect = now + 1 + random.nextInt(TAKES_MAX);
-        long returned = effect + 1 + random.nextInt(TAKES_MAX);
-        if (random.nextDouble() < unknown) {
-            operations.add(Operation.unknown(client, call, now));
-            if (random.nextBoolean()) at(now + 1 + random.nextInt(TAKES_MAX_UNHEARD), () -> state = model.apply(state, call).next());
+    private void invoke(int client, CallGenerator generator, long now, int calls) {
+        if (invokedCalls++ >= calls) return;
+        Call call = generator.next();
+        long effect = now + 1 + random.nextInt(DELAY_MAX);
+        long returned = effect + 1 + random.nextInt(DELAY_MAX);
+        if (random.nextDouble() < unknownFraction) {
+            operations.add(HistoryOperation.unknown(client, call, now));
+            if (random.nextBoolean()) schedule(now + 1 + random.nextInt(UNKNOWN_CALL_DELAY_MAX), () -> state = model.apply(state, call).next());
         } else {
-            at(effect, () -> {
-                Model.Step<Whole, CallResult> step = model.apply(state, call);
+            schedule(effect, () -> {
+                Model.Step<MetadataState, CallResult> step = model.apply(state, call);
                 state = step.next();
-                operations.add(Operation.answered(client, call, now, step.answer(), returned));
-                at(returned, () -> caller.learn(step.answer()));
+                operations.add(HistoryOperation.completed(client, call, now, step.result(), returned));
+                schedule(returned, () -> generator.observe(step.result()));
             });
         }
-        long again = returned + 1 + random.nextInt(TAKES_MAX);
-        at(again, () -> ask(client, caller, again, calls));
+        long nextCallTime = returned + 1 + random.nextInt(DELAY_MAX);
+        schedule(nextCallTime, () -> invoke(client, generator, nextCallTime, calls));
     }
 }

@@ -30,22 +30,22 @@ import tools.jackson.databind.JsonNode;
 /** Adds a second shard group to a cluster, and changes the schema while that group is down. */
 class AddedGroupIT {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int ROWS = 64;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private ShardNodes nodes;
     private Server coordinator;
     private Api api;
 
     @BeforeEach
     void start() {
-        nodes = new ShardNodes(folder.resolve("nodes"), 3);
+        nodes = new ShardNodes(directory.resolve("nodes"), 3);
         var first = nodes.addresses().getFirst();
         var config = new ClusterConfig(64, Durability.DEFAULT, List.of(new ClusterConfig.Group("sg0", first, 1, List.of())), List.of("db"), List.of(), null, null, null, null,
                 null, null, null, null);
         var settings = new CoordinatorSettings(
-                config, folder.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(first), Duration.ofSeconds(120));
+                config, directory.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(first), Duration.ofSeconds(120));
         coordinator = Server.coordinator(
                 settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 3, "lynse.http.request-timeout", "6s"));
         api = coordinator.api().withTimeout(Duration.ofSeconds(90));
@@ -58,18 +58,18 @@ class AddedGroupIT {
     }
 
     @Test
-    void newCollectionsUseItAndOldOnesKeepTheirTable() throws Exception {
+    void onlyNewCollectionsUseAddedGroup() throws Exception {
         String second = nodes.addresses().get(1).uri();
         create("old");
         upsert("old", 0);
-        assertThat(addGroup("sg1", "http://127.0.0.1:1")).satisfies(answer -> {
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.error()).contains("primary: http://127.0.0.1:1 does not answer");
+        assertThat(addGroup("sg1", "http://127.0.0.1:1")).satisfies(response -> {
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.error()).contains("primary: http://127.0.0.1:1 does not answer");
         });
         assertThat(addGroup("sg1", nodes.addresses().getFirst().uri()).status()).isEqualTo(409);
         assertThat(addGroup("sg0", second).status()).as("the name is taken").isEqualTo(409);
         assertThat(addGroup(" ", second).status()).isEqualTo(400);
-        Troubleshooting.assertTold("Existing data does not rebalance after adding a shard", addGroup("sg1", second).orFail("add-group").text());
+        Troubleshooting.assertDocumented("Existing data does not rebalance after adding a shard", addGroup("sg1", second).orFail("add-group").text());
         addGroup("sg1", second).orFail("repeated add-group");
         create("new");
         upsert("new", 0);
@@ -78,80 +78,80 @@ class AddedGroupIT {
         assertThat(groupsOf(collections, "db/new")).contains("sg0", "sg1");
         assertThat(count("old")).isEqualTo(ROWS);
         assertThat(count("new")).isEqualTo(ROWS);
-        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains("lynse_group_leads{group=\"sg1\"} 1.0", "lynse_node_healthy{group=\"sg1\",node=\"" + second + "\"} 1.0"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains("lynse_group_leads{group=\"sg1\"} 1.0", "lynse_node_healthy{group=\"sg1\",node=\"" + second + "\"} 1.0"));
         assertThat(api.clusterInfo().at("/shard_groups/1/nodes/0/lag").asLong(-1)).isZero();
     }
 
     @Test
-    void aReplicaThatComesWithItTakesItsRowsAndBecomesActive() throws Exception {
+    void replicaOfAddedGroupCatchesUpAndCanTakeOver() throws Exception {
         Api replica = Api.at(nodes.addresses().get(2).httpPort());
         Map<String, ?> group = Map.of("name", "sg1", "primary", nodes.addresses().get(1).uri(), "replicas", List.of(replica.base()));
         addGroup(group).orFail("add-group");
         create("docs");
         upsert("docs", 0);
-        await().atMost(LONG).until(() -> api.clusterInfo().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
+        await().atMost(TIMEOUT).until(() -> api.clusterInfo().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
         nodes.stop(1);
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);
-        assertThat(replica.post("/collection_shape", named("docs")).orFail("shape").params().at("/shape/0").asLong()).isBetween(1L, 2L * ROWS - 1);
+        assertThat(replica.post("/collection_shape", collectionBody("docs")).orFail("shape").params().at("/shape/0").asLong()).isBetween(1L, 2L * ROWS - 1);
     }
 
     @Test
-    void noOldRowComesBackUnderANameThatWasDroppedAndCreatedWhileAGroupWasAway() throws Exception {
+    void collectionRecreatedWhileGroupIsDownHasNoOldRows() throws Exception {
         addGroup("sg1", nodes.addresses().get(1).uri()).orFail("add-group");
         create("docs");
         upsert("docs", 0);
         create("gone");
         nodes.stop(1);
-        atOnce(() -> api.decided("/drop_collection", named("docs")), () -> api.decided("/drop_collection", named("gone")));
+        inParallel(() -> api.callWithRetry("/drop_collection", collectionBody("docs")), () -> api.callWithRetry("/drop_collection", collectionBody("gone")));
         // The collections are declared immediately, although the requests may fail because a group is down.
-        atOnce(() -> api.settled("/required_collection", with(named("docs"), "dim", 2)), () -> api.settled("/required_collection", with(named("later"), "dim", 2)));
+        inParallel(() -> api.postWithRetry("/required_collection", with(collectionBody("docs"), "dim", 2)), () -> api.postWithRetry("/required_collection", with(collectionBody("later"), "dim", 2)));
         nodes.start(1);
-        await().atMost(LONG).ignoreExceptions().until(() -> upserted("docs", 1000) && upserted("later", 0));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> tryUpsert("docs", 1000) && tryUpsert("later", 0));
         assertThat(count("docs")).isEqualTo(ROWS);
         assertThat(ids("docs")).allMatch(id -> id >= 1000);
         assertThat(count("later")).isEqualTo(ROWS);
-        assertThat(api.settled("/collection_shape", named("gone")).status()).isEqualTo(404);
+        assertThat(api.postWithRetry("/collection_shape", collectionBody("gone")).status()).isEqualTo(404);
     }
 
     @Test
-    void anIndexThatWasChosenWhileAGroupWasAwayIsSetThereWhenItIsBack() throws Exception {
+    void indexSetWhileGroupIsDownIsAppliedOnItsReturn() throws Exception {
         addGroup("sg1", nodes.addresses().get(1).uri()).orFail("add-group");
         create("docs");
         upsert("docs", 0);
         nodes.stop(1);
         // The index mode is declared immediately, although the request fails because a group is down.
-        assertThat(api.settled("/build_index", with(named("docs"), "index_mode", "FLAT-L2")).error()).contains("shard group sg1");
-        assertThat(api.call("/index_mode", named("docs")).path("index_mode").asString()).isEqualTo("FLAT-L2");
+        assertThat(api.postWithRetry("/build_index", with(collectionBody("docs"), "index_mode", "FLAT-L2")).error()).contains("shard group sg1");
+        assertThat(api.call("/index_mode", collectionBody("docs")).path("index_mode").asString()).isEqualTo("FLAT-L2");
         nodes.start(1);
         Api member = Api.at(nodes.addresses().get(1).httpPort());
-        await().atMost(LONG).ignoreExceptions().until(() -> member.call("/index_mode", named("docs")).path("index_mode").asString().equals("FLAT-L2"));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> member.call("/index_mode", collectionBody("docs")).path("index_mode").asString().equals("FLAT-L2"));
         assertThat(count("docs")).isEqualTo(ROWS);
     }
 
     /** Otherwise an alert would fire for a removed node until the coordinator restarts. */
     @Test
-    void metricsTellOfAMemberAsLongAsItIsOne() {
+    void nodeMetricsExistOnlyWhileNodeIsAMember() {
         String uri = nodes.addresses().get(1).uri();
         Map<String, ?> replica = Map.of("group", "sg0", "uri", uri);
         String healthy = "lynse_node_healthy{group=\"sg0\",node=\"" + uri + "\"} ";
         String breaker = "resilience4j_circuitbreaker_state{name=\"" + uri + "\"";
-        api.settled("/cluster/add-replica", replica).orFail("add-replica");
-        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
+        api.postWithRetry("/cluster/add-replica", replica).orFail("add-replica");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
         nodes.stop(1);
-        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "0.0", breaker));
-        await().atMost(LONG).until(() -> api.post("/cluster/remove-replica", replica).status() == 200);
-        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).doesNotContain(healthy + "0.0", healthy + "1.0", breaker));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "0.0", breaker));
+        await().atMost(TIMEOUT).until(() -> api.post("/cluster/remove-replica", replica).status() == 200);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/metrics").text()).doesNotContain(healthy + "0.0", healthy + "1.0", breaker));
         nodes.start(1);
-        await().atMost(LONG).until(() -> api.post("/cluster/add-replica", replica).status() == 200); // the coordinator may not have reconnected yet
-        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
+        await().atMost(TIMEOUT).until(() -> api.post("/cluster/add-replica", replica).status() == 200); // the coordinator may not have reconnected yet
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/metrics").text()).contains(healthy + "1.0", breaker));
     }
 
     /** Runs both in parallel, because each waits until its deadline for the group that is down. */
-    private static void atOnce(Runnable one, Runnable other) {
-        var beside = CompletableFuture.runAsync(other, Thread::startVirtualThread);
+    private static void inParallel(Runnable one, Runnable other) {
+        var background = CompletableFuture.runAsync(other, Thread::startVirtualThread);
         one.run();
-        beside.join();
+        background.join();
     }
 
     private ApiResponse addGroup(String name, String primary) {
@@ -160,28 +160,28 @@ class AddedGroupIT {
 
     /** Retries, as an operator would, while the metadata owner is unavailable. A disk stall of two seconds can cause that. */
     private ApiResponse addGroup(Map<String, ?> group) {
-        return await().atMost(LONG).until(() -> api.post("/cluster/add-group", group), answer -> answer.status() != 503 && answer.status() != 504);
+        return await().atMost(TIMEOUT).until(() -> api.post("/cluster/add-group", group), response -> response.status() != 503 && response.status() != 504);
     }
 
     private void create(String collection) {
-        await().atMost(LONG).ignoreExceptions().until(() -> api.post("/required_collection", with(named(collection), "dim", 2)).status() == 200);
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> api.post("/required_collection", with(collectionBody(collection), "dim", 2)).status() == 200);
     }
 
     private void upsert(String collection, int firstId) {
-        await().atMost(LONG).ignoreExceptions().until(() -> upserted(collection, firstId));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> tryUpsert(collection, firstId));
     }
 
-    private boolean upserted(String collection, int firstId) throws IOException {
-        var body = with(named(collection), "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList());
+    private boolean tryUpsert(String collection, int firstId) throws IOException {
+        var body = with(collectionBody(collection), "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList());
         return api.post("/upsert", with(body, "vectors", Collections.nCopies(ROWS, List.of(1.0, 2.0)))).status() == 200;
     }
 
     private long count(String collection) throws IOException {
-        return api.post("/collection_shape", named(collection)).orFail("shape").params().path("shape").path(0).asLong();
+        return api.post("/collection_shape", collectionBody(collection)).orFail("shape").params().path("shape").path(0).asLong();
     }
 
     private List<Long> ids(String collection) throws IOException {
-        var search = with(with(named(collection), "vector", List.of(1.0, 2.0)), "k", 4 * ROWS);
+        var search = with(with(collectionBody(collection), "vector", List.of(1.0, 2.0)), "k", 4 * ROWS);
         return api.post("/search", search).orFail("search").params().path("items").path("ids").valueStream().map(JsonNode::asLong).toList();
     }
 
@@ -189,7 +189,7 @@ class AddedGroupIT {
         return collections.path(name).path("bucket_to_group").valueStream().map(JsonNode::asString).distinct().toList();
     }
 
-    private static Map<String, Object> named(String collection) {
+    private static Map<String, Object> collectionBody(String collection) {
         return Map.of("database_name", "db", "collection_name", collection);
     }
 

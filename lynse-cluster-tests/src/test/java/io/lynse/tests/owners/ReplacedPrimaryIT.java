@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.PromotionCause;
-import io.lynse.coordinator.failover.Promotions;
+import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.ClusterImage;
@@ -46,18 +46,18 @@ import org.springframework.util.FileSystemUtils;
 @SuppressWarnings("NullAway.Init") // each test starts the coordinator after it has prepared the nodes
 class ReplacedPrimaryIT {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int ROWS = 64;
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private ShardNodes nodes;
     private Server coordinator;
     private Api api;
 
     @BeforeEach
     void startNodes() {
-        nodes = new ShardNodes(folder.resolve("nodes"), 3);
+        nodes = new ShardNodes(directory.resolve("nodes"), 3);
     }
 
     private void startCoordinator() {
@@ -67,7 +67,7 @@ class ReplacedPrimaryIT {
                 new ClusterConfig.Group("sg0", nodes.addresses().getFirst(), 1, List.of(replica)), new ClusterConfig.Group("sg1", owner, 1, List.of())), List.of("db"), List.of(), null, null, null, null,
                 null, null, null, null);
         var settings = new CoordinatorSettings(
-                config, folder.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(owner), Duration.ofSeconds(120));
+                config, directory.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(owner), Duration.ofSeconds(120));
         coordinator = Server.coordinator(
                 settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 50));
         api = coordinator.api().withTimeout(Duration.ofSeconds(90));
@@ -81,16 +81,16 @@ class ReplacedPrimaryIT {
 
     @Test
     @Tag("smoke")
-    void aReplicaBecomesActiveTakesOverAndTheOldPrimaryComesBackAsItsReplica() throws Exception {
+    void replicaTakesOverAndOldPrimaryRejoinsAsReplica() throws Exception {
         startCoordinator();
         create("docs");
         upsert("docs", 0);
-        awaitReplica(1);
+        awaitInSyncReplica(1);
         nodes.stop(0);
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);
         nodes.start(0);
-        awaitReplica(0);
+        awaitInSyncReplica(0);
         nodes.stop(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);
@@ -99,7 +99,7 @@ class ReplacedPrimaryIT {
 
     @Test
     void aPrimaryWhoseDiskIsFullHandsOver() throws Exception {
-        String unreachable = 2 * Files.getFileStore(folder).getUsableSpace() + "B";
+        String unreachable = 2 * Files.getFileStore(directory).getUsableSpace() + "B";
         nodes.stop(0);
         nodes.start(0, Map.of("lynse.disk-soft-free", unreachable, "lynse.disk-hard-free", unreachable));
         startCoordinator();
@@ -111,11 +111,11 @@ class ReplacedPrimaryIT {
 
     /** Simulates mounting the wrong volume. The node responds to every probe, but the in-sync replica must still be promoted. */
     @Test
-    void aPrimaryAtWhoseAddressADiskOfAnotherClusterAnswersIsReplaced() throws Exception {
+    void replacesPrimaryThatHasAnotherClustersDisk() throws Exception {
         startCoordinator();
         create("docs");
         upsert("docs", 0);
-        awaitReplica(1);
+        awaitInSyncReplica(1);
         coordinator.close(); // otherwise the primary would hand over at shutdown
         nodes.stop(0);
         nodes.wipe(0);
@@ -134,15 +134,15 @@ class ReplacedPrimaryIT {
         startCoordinator();
         create("docs");
         upsert("docs", 0);
-        awaitReplica(1);
+        awaitInSyncReplica(1);
         coordinator.close(); // otherwise the primary would hand over at shutdown
         nodes.stop(0);
-        Path backup = folder.resolve("backup");
+        Path backup = directory.resolve("backup");
         FileSystemUtils.copyRecursively(nodes.directory(0), backup);
         nodes.start(0);
         startCoordinator();
         upsert("docs", 1000);
-        awaitReplica(1);
+        awaitInSyncReplica(1);
 
         coordinator.close();
         nodes.stop(0);
@@ -152,30 +152,30 @@ class ReplacedPrimaryIT {
         nodes.start(0);
         startCoordinator();
 
-        await().atMost(LONG).untilAsserted(() -> assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/reason").asString())
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/reason").asString())
                 .contains("was restarted", "force-promote"));
         nodes.start(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);
-        awaitReplica(0);
+        awaitInSyncReplica(0);
     }
 
     private static void joinAnotherCluster(String uri) {
         var group = new ShardGroupImage(GROUP, new MemberImage(uri, null), new Epoch(5), 1, List.of());
-        var view = new View(ClusterImage.initial("another", 64, Durability.DEFAULT, List.of(group)), group, "http://127.0.0.1:2", List.of());
+        var assignment = new GroupAssignment(ClusterImage.initial("another", 64, Durability.DEFAULT, List.of(group)), group, "http://127.0.0.1:2", List.of());
         try (var shards = ShardClients.overNetwork(null, Tls.NONE)) {
-            await().atMost(LONG).until(() -> shards.at(uri).probe(view, Deadline.after(LONG)) instanceof ProbeOutcome.Answered(NodeReport report)
+            await().atMost(TIMEOUT).until(() -> shards.at(uri).probe(assignment, Deadline.after(TIMEOUT)) instanceof ProbeOutcome.Responded(NodeReport report)
                     && report.clusterId().equals("another"));
         }
     }
 
     private long promotions(PromotionCause cause) {
-        return coordinator.context().getBean(Promotions.class).count(GROUP, cause);
+        return coordinator.context().getBean(PromotionStats.class).count(GROUP, cause);
     }
 
-    private void awaitReplica(int node) {
+    private void awaitInSyncReplica(int node) {
         String uri = nodes.addresses().get(node).uri();
-        await().atMost(LONG).ignoreExceptions().until(() -> {
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             for (ReplicaImage replica : coordinator.context().getBean(MetadataAuthority.class).image().group(GROUP).replicas()) {
                 if (replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE) return true;
             }
@@ -184,23 +184,23 @@ class ReplacedPrimaryIT {
     }
 
     private void create(String collection) {
-        await().atMost(LONG).ignoreExceptions().until(() -> api.post("/required_collection", with(named(collection), "dim", 2)).status() == 200);
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> api.post("/required_collection", with(collectionBody(collection), "dim", 2)).status() == 200);
     }
 
     private void upsert(String collection, int firstId) {
-        await().atMost(LONG).ignoreExceptions().until(() -> upserted(collection, firstId));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> tryUpsert(collection, firstId));
     }
 
-    private boolean upserted(String collection, int firstId) throws IOException {
-        var body = with(named(collection), "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList());
+    private boolean tryUpsert(String collection, int firstId) throws IOException {
+        var body = with(collectionBody(collection), "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList());
         return api.post("/upsert", with(body, "vectors", Collections.nCopies(ROWS, List.of(1.0, 2.0)))).status() == 200;
     }
 
     private long count(String collection) throws IOException {
-        return api.post("/collection_shape", named(collection)).orFail("shape").params().path("shape").path(0).asLong();
+        return api.post("/collection_shape", collectionBody(collection)).orFail("shape").params().path("shape").path(0).asLong();
     }
 
-    private static Map<String, Object> named(String collection) {
+    private static Map<String, Object> collectionBody(String collection) {
         return Map.of("database_name", "db", "collection_name", collection);
     }
 

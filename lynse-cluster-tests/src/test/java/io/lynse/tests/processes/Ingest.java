@@ -3,7 +3,7 @@ package io.lynse.tests.processes;
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.tests.BinaryBody;
+import io.lynse.tests.BinaryBodyBuilder;
 import io.lynse.tests.ledger.Ledger;
 import io.lynse.tests.ledger.ObservedRow;
 import io.lynse.tests.ledger.Version;
@@ -31,8 +31,8 @@ public final class Ingest implements AutoCloseable {
     private static final int CONNECTIONS = 4;
     private static final int BATCH = 20;
 
-    private final List<Api> doors;
-    private final Duration pause;
+    private final List<Api> endpoints;
+    private final Duration interval;
     private final String database;
     private final String collection;
     private final Ledger ledger;
@@ -40,9 +40,9 @@ public final class Ingest implements AutoCloseable {
     private final ConcurrentLinkedQueue<Failure> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean stopping;
 
-    private Ingest(List<Api> doors, Duration pause, String database, String collection, Ledger ledger) {
-        this.doors = List.copyOf(doors);
-        this.pause = pause;
+    private Ingest(List<Api> endpoints, Duration pause, String database, String collection, Ledger ledger) {
+        this.endpoints = List.copyOf(endpoints);
+        this.interval = pause;
         this.database = database;
         this.collection = collection;
         this.ledger = ledger;
@@ -60,11 +60,11 @@ public final class Ingest implements AutoCloseable {
     /**
      * Starts writing.
      *
-     * @param doors the coordinators; the connections are spread over them
-     * @param pause the delay between two requests of one connection
+     * @param endpoints the coordinators; the connections are spread over them
+     * @param interval the delay between two requests of one connection
      */
-    public static Ingest start(List<Api> doors, Duration pause, String database, String collection, Ledger ledger, int run, long seed) {
-        var ingest = new Ingest(doors, pause, database, collection, ledger);
+    public static Ingest start(List<Api> endpoints, Duration interval, String database, String collection, Ledger ledger, int run, long seed) {
+        var ingest = new Ingest(endpoints, interval, database, collection, ledger);
         for (int connection = 0; connection < CONNECTIONS; connection++) {
             Writer writer = ingest.new Writer(run * CONNECTIONS + connection, new Random(seed + connection));
             ingest.writers.add(Thread.ofPlatform().name("writer-" + connection).start(writer::run));
@@ -114,44 +114,44 @@ public final class Ingest implements AutoCloseable {
 
         void run() {
             while (!stopping) {
-                pause();
+                sleepBetweenRequests();
                 switch (random.nextInt(10)) {
-                    case 0, 1, 2, 3 -> binary("/add_binary_ids", Stream.generate(() -> Version.first(RowId.of(nextId++))).limit(BATCH).toList());
-                    case 4, 5 -> json("/add", Stream.generate(() -> Version.first(RowId.of("w" + number + "-" + nextText++))).limit(BATCH).toList());
-                    case 6, 7 -> json("/upsert", some().stream().map(Version::next).toList());
-                    case 8 -> delete(some().stream().map(Version::tombstone).toList());
-                    default -> json("/add", withTaken());
+                    case 0, 1, 2, 3 -> writeBinary("/add_binary_ids", Stream.generate(() -> Version.first(RowId.of(nextId++))).limit(BATCH).toList());
+                    case 4, 5 -> writeJson("/add", Stream.generate(() -> Version.first(RowId.of("w" + number + "-" + nextText++))).limit(BATCH).toList());
+                    case 6, 7 -> writeJson("/upsert", takeLiveRows().stream().map(Version::next).toList());
+                    case 8 -> delete(takeLiveRows().stream().map(Version::tombstone).toList());
+                    default -> writeJson("/add", batchWithExistingId());
                 }
             }
         }
 
-        private void pause() {
-            if (pause.isZero()) return; // parkNanos(0) would still yield the CPU
-            LockSupport.parkNanos(pause.toNanos());
+        private void sleepBetweenRequests() {
+            if (interval.isZero()) return; // parkNanos(0) would still yield the CPU
+            LockSupport.parkNanos(interval.toNanos());
         }
 
         /** Returns new rows mixed with an existing one. That row's group must reject its entire part. */
-        private List<Version> withTaken() {
+        private List<Version> batchWithExistingId() {
             var rows = new ArrayList<Version>(Stream.generate(() -> Version.first(RowId.of(nextId++))).limit(5).toList());
             if (!live.isEmpty()) rows.add(2, live.get(random.nextInt(live.size())).next());
             return rows;
         }
 
         /** Removes a few rows from the live set. They are added back when their write is acknowledged. */
-        private List<Version> some() {
+        private List<Version> takeLiveRows() {
             var taken = new ArrayList<Version>();
             for (int i = 0; i < 5 && !live.isEmpty(); i++) taken.add(live.remove(random.nextInt(live.size())));
             return taken;
         }
 
-        private void json(String path, List<Version> rows) {
+        private void writeJson(String path, List<Version> rows) {
             if (rows.isEmpty()) return;
             post(path, rows, Map.of("database_name", database, "collection_name", collection, "ids", ids(rows),
                     "vectors", rows.stream().map(Version::vector).toList(), "fields", rows.stream().map(Version::fields).toList()));
         }
 
-        private void binary(String path, List<Version> rows) {
-            var body = new BinaryBody();
+        private void writeBinary(String path, List<Version> rows) {
+            var body = new BinaryBodyBuilder();
             rows.forEach(row -> body.vector(row.vector()));
             rows.forEach(row -> body.id(((RowId.IntId) row.id()).value()));
             body.fields(rows.stream().map(Version::fields).toList());
@@ -174,34 +174,34 @@ public final class Ingest implements AutoCloseable {
             Map<String, String> headers = Map.of("Content-Type", type, "Idempotency-Key", collection + "-" + number + "-" + nextKey++);
             rows.forEach(ledger::inDoubt);
             Map<RowId, Outcome> outcomes = new HashMap<>();
-            for (int attempt = 0; attempt < doors.size() && (attempt == 0 || outcomes.containsValue(Outcome.IN_DOUBT)); attempt++) {
-                Map<RowId, Outcome> told = ask(doors.get((number + attempt) % doors.size()), path, rows, headers, body);
-                told.forEach((id, outcome) -> outcomes.merge(id, outcome, Outcome::then));
+            for (int attempt = 0; attempt < endpoints.size() && (attempt == 0 || outcomes.containsValue(Outcome.IN_DOUBT)); attempt++) {
+                Map<RowId, Outcome> attemptOutcomes = sendOnce(endpoints.get((number + attempt) % endpoints.size()), path, rows, headers, body);
+                attemptOutcomes.forEach((id, outcome) -> outcomes.merge(id, outcome, Outcome::afterRetry));
             }
-            rows.forEach(row -> note(row, Objects.requireNonNull(outcomes.get(row.id()))));
+            rows.forEach(row -> recordOutcome(row, Objects.requireNonNull(outcomes.get(row.id()))));
         }
 
-        private Map<RowId, Outcome> ask(Api door, String path, List<Version> rows, Map<String, String> headers, byte[] body) {
+        private Map<RowId, Outcome> sendOnce(Api endpoint, String path, List<Version> rows, Map<String, String> headers, byte[] body) {
             Map<RowId, Outcome> outcomes = new HashMap<>();
             try {
-                ApiResponse answer = door.send("POST", path, headers, body);
-                rows.forEach(row -> outcomes.put(row.id(), Outcome.of(answer)));
-                outcomes.putAll(Outcome.parts(answer));
-                if (answer.status() != 200) failures.add(new Failure(path, answer.status(), answer.text()));
-            } catch (IOException noAnswer) {
-                failures.add(new Failure(path, 0, noAnswer.toString()));
+                ApiResponse response = endpoint.send("POST", path, headers, body);
+                rows.forEach(row -> outcomes.put(row.id(), Outcome.of(response)));
+                outcomes.putAll(Outcome.perRow(response));
+                if (response.status() != 200) failures.add(new Failure(path, response.status(), response.text()));
+            } catch (IOException noResponse) {
+                failures.add(new Failure(path, 0, noResponse.toString()));
                 rows.forEach(row -> outcomes.put(row.id(), Outcome.IN_DOUBT));
             }
             return outcomes;
         }
 
-        private void note(Version row, Outcome outcome) {
+        private void recordOutcome(Version row, Outcome outcome) {
             switch (outcome) {
                 case ACKNOWLEDGED -> {
                     ledger.acknowledged(row);
                     if (!row.deleted()) live.add(row);
                 }
-                case REFUSED -> ledger.refused(row);
+                case REJECTED -> ledger.rejected(row);
                 case IN_DOUBT -> {
                     // The existing row of a conflicting batch is still in the live set. Remove it, because its version is in doubt.
                     live.removeIf(other -> other.id().equals(row.id()));
@@ -213,32 +213,32 @@ public final class Ingest implements AutoCloseable {
 
     enum Outcome {
         ACKNOWLEDGED,
-        REFUSED,
+        REJECTED,
         IN_DOUBT;
 
         /** Returns the outcome of every row that the response does not list explicitly. */
-        static Outcome of(ApiResponse answer) {
-            return switch (answer.status()) {
+        static Outcome of(ApiResponse response) {
+            return switch (response.status()) {
                 case 200 -> ACKNOWLEDGED;
-                case 400, 404, 409, 413, 429, 503 -> REFUSED;
+                case 400, 404, 409, 413, 429, 503 -> REJECTED;
                 default -> IN_DOUBT;
             };
         }
 
         /** Combines this outcome with that of a retry. Only success resolves an in-doubt row, because a rejected retry says nothing about the earlier attempt. */
-        Outcome then(Outcome repeat) {
-            return this == IN_DOUBT && repeat == REFUSED ? IN_DOUBT : this == IN_DOUBT ? repeat : this;
+        Outcome afterRetry(Outcome retry) {
+            return this == IN_DOUBT && retry == REJECTED ? IN_DOUBT : this == IN_DOUBT ? retry : this;
         }
 
         /** Returns the outcome of each row that a {@code partial_write} error lists. */
-        static Map<RowId, Outcome> parts(ApiResponse answer) {
-            if (answer.status() == 200 || !answer.text().startsWith("{")) return Map.of();
-            JsonNode error = answer.json();
-            var parts = new HashMap<RowId, Outcome>();
-            error.path("written").forEach(id -> parts.put(id(id), ACKNOWLEDGED));
-            error.path("refused").forEach(id -> parts.put(id(id), REFUSED));
-            error.path("unknown").forEach(id -> parts.put(id(id), IN_DOUBT));
-            return parts;
+        static Map<RowId, Outcome> perRow(ApiResponse response) {
+            if (response.status() == 200 || !response.text().startsWith("{")) return Map.of();
+            JsonNode error = response.json();
+            var perRow = new HashMap<RowId, Outcome>();
+            error.path("written").forEach(id -> perRow.put(id(id), ACKNOWLEDGED));
+            error.path("refused").forEach(id -> perRow.put(id(id), REJECTED));
+            error.path("unknown").forEach(id -> perRow.put(id(id), IN_DOUBT));
+            return perRow;
         }
 
         private static RowId id(JsonNode json) {

@@ -51,26 +51,26 @@ public final class QuickLocalCluster implements AutoCloseable {
 
     private static final List<Integer> PORTS = List.of(7637, 7638, 7639, 7640, 7641);
 
-    private final Path folder;
+    private final Path directory;
     private final List<Integer> ports;
     private final List<Node> nodes = new ArrayList<>();
 
-    private QuickLocalCluster(Path folder, List<Integer> ports) {
-        this.folder = folder;
+    private QuickLocalCluster(Path directory, List<Integer> ports) {
+        this.directory = directory;
         this.ports = ports;
     }
 
     /**
      * Starts the cluster.
      *
-     * @param folder an empty directory in which the commands run
+     * @param directory an empty directory in which the commands run
      */
-    static QuickLocalCluster start(Path folder) throws IOException {
-        var ports = PORTS.stream().allMatch(FreePorts::take) ? PORTS : FreePorts.find(PORTS.size());
-        var cluster = new QuickLocalCluster(folder, ports);
-        Files.writeString(cluster.folder.resolve("cluster.json"), cluster.withPorts(CONFIG));
-        for (String command : SHARDS) cluster.nodes.add(Node.asWritten(cluster.withPorts(command), cluster.folder).start());
-        cluster.nodes.add(Node.asWritten(cluster.withPorts(COORDINATOR), cluster.folder).start());
+    static QuickLocalCluster start(Path directory) throws IOException {
+        var ports = PORTS.stream().allMatch(FreePorts::tryReserve) ? PORTS : FreePorts.find(PORTS.size());
+        var cluster = new QuickLocalCluster(directory, ports);
+        Files.writeString(cluster.directory.resolve("cluster.json"), cluster.withPorts(CONFIG));
+        for (String command : SHARDS) cluster.nodes.add(Node.fromCommandLine(cluster.withPorts(command), cluster.directory).start());
+        cluster.nodes.add(Node.fromCommandLine(cluster.withPorts(COORDINATOR), cluster.directory).start());
         try {
             cluster.nodes.forEach(Node::awaitReady);
         } catch (RuntimeException | Error notReady) {
@@ -88,8 +88,8 @@ public final class QuickLocalCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     private String withPorts(String text) {

@@ -24,13 +24,13 @@ public final class ReplicatedGroup implements AutoCloseable {
         void run() throws IOException;
     }
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int ALL_ROWS = 10_000_000;
 
     private final Cluster cluster;
 
     public ReplicatedGroup(String test, int size, String... coordinatorFlags) throws IOException {
-        this(test, size, Node.SHORT_LIVED, coordinatorFlags);
+        this(test, size, Node.FAST_START_ENVIRONMENT, coordinatorFlags);
     }
 
     /**
@@ -41,7 +41,7 @@ public final class ReplicatedGroup implements AutoCloseable {
     public ReplicatedGroup(String test, int size, Map<String, String> environment, String... coordinatorFlags) throws IOException {
         List<String> members = IntStream.range(0, size).mapToObj(i -> "m" + i).toList();
         cluster = Cluster.builder(test).group(members).group("owner").metadataOwners("owner")
-                .customize(members, node -> node.withFlags("--max-top-k", "0").in(environment)) // tests read all rows of a member in one request
+                .customize(members, node -> node.withFlags("--max-top-k", "0").withEnvironment(environment)) // tests read all rows of a member in one request
                 .coordinatorFlags(coordinatorFlags)
                 .build();
     }
@@ -51,8 +51,8 @@ public final class ReplicatedGroup implements AutoCloseable {
         return this;
     }
 
-    public Node member(int place) {
-        return cluster.members(0).get(place);
+    public Node member(int index) {
+        return cluster.members(0).get(index);
     }
 
     /** Returns the only member of {@code sg1}, which is also the only metadata owner. */
@@ -64,8 +64,8 @@ public final class ReplicatedGroup implements AutoCloseable {
         return cluster.coordinator();
     }
 
-    public Path folder() {
-        return cluster.folder();
+    public Path directory() {
+        return cluster.directory();
     }
 
     public Api api() {
@@ -73,15 +73,15 @@ public final class ReplicatedGroup implements AutoCloseable {
     }
 
     /** Sends an operator command, and retries while the metadata is unavailable. */
-    public ApiResponse operate(String verb, Map<String, ?> body) throws IOException {
-        ApiResponse answer = api().post("/cluster/" + verb, body);
-        for (int again = 0; answer.undecided() && again < 20; again++) answer = api().post("/cluster/" + verb, body);
-        return answer;
+    public ApiResponse sendCommand(String command, Map<String, ?> body) throws IOException {
+        ApiResponse response = api().post("/cluster/" + command, body);
+        for (int retries = 0; response.isMetadataUnavailable() && retries < 20; retries++) response = api().post("/cluster/" + command, body);
+        return response;
     }
 
-    /** Like {@link #operate}, but retries until the command succeeds. On a busy machine, a command can fail without effect because a node times out. */
-    public JsonNode done(String verb, Map<String, ?> body) {
-        return await(verb).atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> operate(verb, body), answer -> answer.status() == 200).params();
+    /** Like {@link #sendCommand}, but retries until the command succeeds. On a busy machine, a command can fail without effect because a node times out. */
+    public JsonNode awaitCommand(String command, Map<String, ?> body) {
+        return await(command).atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> sendCommand(command, body), response -> response.status() == 200).params();
     }
 
     /** Returns {@code primary}, the replica's state, or an empty string if the node is not a member. */
@@ -96,7 +96,7 @@ public final class ReplicatedGroup implements AutoCloseable {
 
     /** Waits until the node is in one of the states. */
     public void awaitState(Node node, String... states) {
-        await(node.name() + " is " + String.join(" or ", states)).atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
+        await(node.name() + " is " + String.join(" or ", states)).atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> List.of(states).contains(state(node)));
     }
 
@@ -106,9 +106,9 @@ public final class ReplicatedGroup implements AutoCloseable {
     }
 
     /** Creates a two-dimensional collection that spans both groups, and returns its name as a request body. */
-    public Map<String, ?> collection(String name) {
+    public Map<String, ?> createCollection(String name) {
         Map<String, ?> collection = Map.of("database_name", "db", "collection_name", name);
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "db")).status() == 200
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "db")).status() == 200
                 && api().post("/required_collection", RequestBodies.merge(collection, Map.of("dim", 2))).status() == 200);
         return collection;
     }
@@ -120,7 +120,7 @@ public final class ReplicatedGroup implements AutoCloseable {
     /** Waits until all members have byte-identical rows in the collection, whose ids must be integers. */
     public void awaitSameRows(Map<String, ?> collection) {
         String all = "/head_binary?database_name=%s&collection_name=%s&n=%d".formatted(collection.get("database_name"), collection.get("collection_name"), ALL_ROWS);
-        await("the members have the same rows").atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+        await("the members have the same rows").atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             byte[] expected = member(0).api().get(all).orFail("head").body();
             for (Node member : cluster.members(0)) {
                 if (!Arrays.equals(member.api().get(all).orFail("head").body(), expected)) return false;

@@ -21,10 +21,10 @@ import tools.jackson.databind.JsonNode;
 /**
  * An unpacked archive created by {@code make_fixtures.py}.
  *
- * @param folder contains the data directories that the released build left when it was killed
+ * @param root contains the data directories that the released build left when it was killed
  * @param expected the state of each node before the kill, and requests with the released build's responses
  */
-record Fixture(Path folder, JsonNode expected) {
+record Fixture(Path root, JsonNode expected) {
 
     /** The directories under {@code released/}, one for each format version. */
     static final List<String> VERSIONS = List.of("v1");
@@ -33,16 +33,16 @@ record Fixture(Path folder, JsonNode expected) {
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;
 
-    static Fixture unpack(String version, String archive, Path folder) throws IOException {
-        try (var zip = FileSystems.newFileSystem(Pins.FOLDER.resolve(version).resolve(archive));
+    static Fixture unpack(String version, String archive, Path root) throws IOException {
+        try (var zip = FileSystems.newFileSystem(ReleasedNames.DIRECTORY.resolve(version).resolve(archive));
                 var paths = Files.walk(zip.getPath("/"))) {
             for (Path path : paths.toList()) {
-                Path target = folder.resolve(path.toString().substring(1));
+                Path target = root.resolve(path.toString().substring(1));
                 if (Files.isDirectory(path)) Files.createDirectories(target);
                 else Files.copy(path, target);
             }
         }
-        return new Fixture(folder, Api.JSON.readTree(folder.resolve("expected.json")));
+        return new Fixture(root, Api.JSON.readTree(root.resolve("expected.json")));
     }
 
     /** Verifies that the node kept its whole log and loaded its HNSW graphs instead of rebuilding them. */
@@ -68,29 +68,29 @@ record Fixture(Path folder, JsonNode expected) {
             String path = exchange.get("path").asString();
             var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
             if (exchange.has("key")) headers.put("Idempotency-Key", exchange.get("key").asString());
-            String what = path + " " + exchange.get("request");
+            String description = path + " " + exchange.get("request");
             byte[] request = Api.JSON.writeValueAsBytes(exchange.get("request"));
-            JsonNode response = api.send("POST", path, headers, request).orFail(what).params();
-            assertContains(response, exchange.get("response"), what, "");
+            JsonNode response = api.send("POST", path, headers, request).orFail(description).params();
+            assertContains(response, exchange.get("response"), description, "");
         }
     }
 
     private static void assertContains(JsonNode actual, JsonNode expected, String request, String pointer) {
         if (actual.equals(expected)) return;
-        String where = pointer + " in the response to " + request;
+        String location = pointer + " in the response to " + request;
         if (expected.isObject() && !expected.isEmpty()) {
             for (String key : expected.propertyNames()) {
                 assertContains(actual.path(key), expected.get(key), request, pointer + "/" + key);
             }
         } else if (expected.isArray() && actual.isArray()) {
-            assertThat(actual.size()).as("length of %s", where).isEqualTo(expected.size());
+            assertThat(actual.size()).as("length of %s", location).isEqualTo(expected.size());
             for (int i = 0; i < expected.size(); i++) {
                 assertContains(actual.get(i), expected.get(i), request, pointer + "/" + i);
             }
         } else if (pointer.contains("/scores/")) {
-            assertThat(actual.asDouble()).as("%s", where).isCloseTo(expected.asDouble(), within(SCORE_TOLERANCE));
+            assertThat(actual.asDouble()).as("%s", location).isCloseTo(expected.asDouble(), within(SCORE_TOLERANCE));
         } else {
-            assertThat(actual.toString()).as("%s", where).isEqualTo(expected.toString());
+            assertThat(actual.toString()).as("%s", location).isEqualTo(expected.toString());
         }
     }
 

@@ -38,13 +38,13 @@ class ReleasedClusterIT {
     private static final int LOCK_PORT = 8599;
     private static final Set<String> METADATA_PATHS = Set.of("/show_collections", "/index_mode");
 
-    @TempDir Path folder;
+    @TempDir Path tempDir;
     private final List<Server> running = new ArrayList<>();
 
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
     void aClusterOpensFromItsDirectories(String version) throws IOException {
-        Fixture fixture = Fixture.unpack(version, "cluster.zip", folder);
+        Fixture fixture = Fixture.unpack(version, "cluster.zip", tempDir);
         String host = fixture.expected().required("host").asString();
         try (ServerSocket _ = lock(host)) {
             try {
@@ -62,7 +62,7 @@ class ReleasedClusterIT {
 
         var nodes = new LinkedHashMap<String, Server>();
         for (var entry : fixture.expected().required("nodes").properties()) {
-            Path directory = folder.resolve(entry.getKey());
+            Path directory = tempDir.resolve(entry.getKey());
             Files.delete(directory.resolve("node.place")); // An upgrade in place: see ReleasedNodeIT.
             Server node = Server.node(directory, host, entry.getValue().get("port").asInt());
             running.add(node);
@@ -88,11 +88,11 @@ class ReleasedClusterIT {
 
         fixture.writeNewRows(api);
         fixture.assertNewRows(api);
-        api.decided("/required_collection", Map.of("database_name", "released", "collection_name", "new", "dim", 2));
+        api.callWithRetry("/required_collection", Map.of("database_name", "released", "collection_name", "new", "dim", 2));
 
-        Pins.assertOffered("coordinator-routes.txt", ServerInterfaces.routes(coordinator));
+        ReleasedNames.assertOffered("coordinator-routes.txt", ServerInterfaces.routes(coordinator));
         await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO)
-                .untilAsserted(() -> Pins.assertOffered("coordinator-metrics.txt", ServerInterfaces.metricNames(coordinator)));
+                .untilAsserted(() -> ReleasedNames.assertOffered("coordinator-metrics.txt", ServerInterfaces.metricNames(coordinator)));
     }
 
     /** Retries, because a slow machine can cause an election at any time. The requests change nothing. */
@@ -114,7 +114,7 @@ class ReleasedClusterIT {
     }
 
     private Server startCoordinator(String cache) {
-        Server coordinator = Server.coordinator(folder.resolve("cluster.json"), folder.resolve(cache));
+        Server coordinator = Server.coordinator(tempDir.resolve("cluster.json"), tempDir.resolve(cache));
         running.addFirst(coordinator);
         return coordinator;
     }

@@ -56,18 +56,18 @@ class ReleasedInterfacesTest {
     void commandsAndFlagsRemain() throws IOException {
         var lines = new ArrayList<String>();
         for (Class<?> command : commands("lynse")) {
-            Commands.flags(Commands.spec(command)).forEach(line -> lines.add(module(command) + ": " + line));
+            CommandInspector.flags(CommandInspector.spec(command)).forEach(line -> lines.add(module(command) + ": " + line));
         }
-        Pins.assertOffered("flags.txt", lines);
+        ReleasedNames.assertOffered("flags.txt", lines);
     }
 
     @Test
-    void variablesAndConfigurationKeysSetTheSameFlags(@TempDir Path folder) throws IOException {
+    void variablesAndConfigurationKeysSetTheSameFlags(@TempDir Path directory) throws IOException {
         var lines = new ArrayList<String>();
         for (Class<?> command : commands("lynse serve")) {
-            Commands.sources(command, folder).forEach(line -> lines.add(module(command) + ": " + line));
+            CommandInspector.sources(command, directory).forEach(line -> lines.add(module(command) + ": " + line));
         }
-        Pins.assertOffered("variables-and-keys.txt", lines);
+        ReleasedNames.assertOffered("variables-and-keys.txt", lines);
     }
 
     /** Spring also reads each of these from a variable: {@code lynse.stop-wait} from {@code LYNSE_STOP_WAIT}. */
@@ -82,20 +82,20 @@ class ReleasedInterfacesTest {
                 lines.add(properties.value() + "." + name);
             }
         }
-        Pins.assertOffered("properties.txt", lines);
+        ReleasedNames.assertOffered("properties.txt", lines);
     }
 
     @Test
     void variablesOfTheLauncherRemain() throws IOException {
         String launcher = Files.readString(Repository.root().resolve("bin/lynse"));
         var uses = Pattern.compile("\\$\\{?(LYNSE_\\w+|JAVA_HOME)").matcher(launcher).results();
-        Pins.assertOffered("launcher-variables.txt", uses.map(use -> use.group(1)).toList());
+        ReleasedNames.assertOffered("launcher-variables.txt", uses.map(use -> use.group(1)).toList());
     }
 
     /** Each line of the list is a valid {@code cluster.json} in which no key has its default value. */
     @Test
     void everyKeyOfClusterJsonHasAnEffect() throws IOException {
-        List<String> documents = Files.readAllLines(Pins.FOLDER.resolve("interfaces/cluster-json.jsonl"));
+        List<String> documents = Files.readAllLines(ReleasedNames.DIRECTORY.resolve("interfaces/cluster-json.jsonl"));
         assertThat(documents).isNotEmpty();
         for (String text : documents) {
             JsonNode document = Api.JSON.readTree(text);
@@ -128,7 +128,7 @@ class ReleasedInterfacesTest {
         JsonNode schema = Api.JSON.readTree(Repository.root().resolve("helm/lynse/values.schema.json"));
         var lines = new ArrayList<String>();
         addValues(schema, schema, "", lines);
-        Pins.assertOffered("helm-values.txt", lines);
+        ReleasedNames.assertOffered("helm-values.txt", lines);
     }
 
     private static void addValues(JsonNode root, JsonNode schema, String path, List<String> lines) {
@@ -158,7 +158,7 @@ class ReleasedInterfacesTest {
             file.getMessageTypes().forEach(message -> addMessage(message, lines));
             file.getEnumTypes().forEach(type -> addEnum(type, lines));
         }
-        Pins.assertOffered("grpc.txt", lines);
+        ReleasedNames.assertOffered("grpc.txt", lines);
     }
 
     private static void addMessage(Descriptor message, List<String> lines) {

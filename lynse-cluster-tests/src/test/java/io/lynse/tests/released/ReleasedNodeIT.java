@@ -12,13 +12,13 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Opens the data directory of a released single node. */
 class ReleasedNodeIT {
 
-    @TempDir Path folder;
+    @TempDir Path tempDir;
 
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
     void aDirectoryOpensAfterAnUpgradeInPlace(String version) throws IOException {
-        Fixture fixture = Fixture.unpack(version, "node.zip", folder);
-        Path directory = folder.resolve("node");
+        Fixture fixture = Fixture.unpack(version, "node.zip", tempDir);
+        Path directory = tempDir.resolve("node");
         // This file records an inode. With it, the node would treat the unpacked directory as a restored backup.
         Files.delete(directory.resolve("node.place"));
 
@@ -27,8 +27,8 @@ class ReleasedNodeIT {
             fixture.assertSameResponses(node.api(), _ -> true);
             fixture.writeNewRows(node.api());
             fixture.assertNewRows(node.api());
-            Pins.assertOffered("node-routes.txt", ServerInterfaces.routes(node));
-            Pins.assertOffered("node-metrics.txt", ServerInterfaces.metricNames(node));
+            ReleasedNames.assertOffered("node-routes.txt", ServerInterfaces.routes(node));
+            ReleasedNames.assertOffered("node-metrics.txt", ServerInterfaces.metricNames(node));
         }
         try (Server restarted = Server.node(directory)) {
             fixture.assertNewRows(restarted.api());
@@ -39,9 +39,9 @@ class ReleasedNodeIT {
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
     void aBackupOpensFromItsPinnedCheckpoint(String version) throws IOException {
-        Fixture fixture = Fixture.unpack(version, "node.zip", folder);
+        Fixture fixture = Fixture.unpack(version, "node.zip", tempDir);
 
-        try (Server node = Server.node(folder.resolve("node"))) {
+        try (Server node = Server.node(tempDir.resolve("node"))) {
             fixture.assertRecovered("node", node);
             fixture.assertSameResponses(node.api(), _ -> true);
         }

@@ -21,7 +21,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.tests.inprocess.RealNode;
 import io.lynse.wire.Wire;
@@ -43,20 +43,20 @@ final class RealGroup implements AutoCloseable {
     static final CollectionId COLLECTION = new CollectionId(1);
 
     final List<RealNode> nodes = new ArrayList<>();
-    final MetadataRegister metadata;
+    final InMemoryGroupMetadata metadata;
     private long clock = 1;
 
-    RealGroup(Path folder, List<Integer> ports, UnaryOperator<EngineSettings> engineSettings) {
-        this(folder, ports, engineSettings, Durability.DEFAULT);
+    RealGroup(Path directory, List<Integer> ports, UnaryOperator<EngineSettings> engineSettings) {
+        this(directory, ports, engineSettings, Durability.DEFAULT);
     }
 
-    RealGroup(Path folder, List<Integer> ports, UnaryOperator<EngineSettings> engineSettings, Durability durability) {
+    RealGroup(Path directory, List<Integer> ports, UnaryOperator<EngineSettings> engineSettings, Durability durability) {
         List<ReplicaImage> replicas = ports.stream().skip(1).map(port -> new ReplicaImage(new MemberImage("http://127.0.0.1:" + port, null), ReplicaState.STALE)).toList();
-        metadata = new MetadataRegister(new ShardGroupImage(ID, new MemberImage("http://127.0.0.1:" + ports.getFirst(), null), new Epoch(1), 1, replicas), durability);
-        for (int port : ports) nodes.add(new RealNode(folder.resolve("node" + port), port, metadata, engineSettings));
+        metadata = new InMemoryGroupMetadata(new ShardGroupImage(ID, new MemberImage("http://127.0.0.1:" + ports.getFirst(), null), new Epoch(1), 1, replicas), durability);
+        for (int port : ports) nodes.add(new RealNode(directory.resolve("node" + port), port, metadata, engineSettings));
         for (RealNode node : nodes) {
             node.start();
-            metadata.decide(new Command.BindNode(ID, node.uri, node.id()));
+            metadata.apply(new Command.BindNode(ID, node.uri, node.id()));
         }
     }
 
@@ -73,8 +73,8 @@ final class RealGroup implements AutoCloseable {
     }
 
     /** Sends the current assignment to every running node. */
-    void show() {
-        for (RealNode node : nodes) if (node.isUp()) node.see(view());
+    void sendAssignment() {
+        for (RealNode node : nodes) if (node.isUp()) node.probe(view());
     }
 
     GroupView view() {
@@ -92,19 +92,19 @@ final class RealGroup implements AutoCloseable {
 
     /** Probes the node, as a coordinator does, and then promotes it. */
     void promote(RealNode node) {
-        if (node.isUp()) node.see(view());
-        metadata.decide(new Command.Promote(ID, node.identity(), image().epoch(), image().epoch()));
+        if (node.isUp()) node.probe(view());
+        metadata.apply(new Command.Promote(ID, node.identity(), image().epoch(), image().epoch()));
     }
 
     /** Creates the database and the collection. */
-    void create(RealNode primary) {
+    void createCollection(RealNode primary) {
         primary.write(fence(), entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build().toByteString().asReadOnlyByteBuffer())).join();
-        var create = CreateCollection.newBuilder().setDatabase("db").setCollection("c").setCollectionId(COLLECTION.value()).setElementType(Wire.elementType(ElementType.FLOAT32));
-        primary.write(fence(), entry(EntryType.CREATE_COLLECTION, create.build().toByteString().asReadOnlyByteBuffer())).join();
+        var createCollection = CreateCollection.newBuilder().setDatabase("db").setCollection("c").setCollectionId(COLLECTION.value()).setElementType(Wire.elementType(ElementType.FLOAT32));
+        primary.write(fence(), entry(EntryType.CREATE_COLLECTION, createCollection.build().toByteString().asReadOnlyByteBuffer())).join();
     }
 
     /** Returns an entry that adds rows with ids starting at {@code firstId}. */
-    ParsedEntry rows(long firstId, int count, int dimension) {
+    ParsedEntry addRowsEntry(long firstId, int count, int dimension) {
         UUID id = UUID.randomUUID();
         byte[] writeId = ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
         var vectors = new float[count][dimension];
@@ -113,15 +113,15 @@ final class RealGroup implements AutoCloseable {
         return entry(EntryType.WRITE_ROWS, Wire.writeRows(COLLECTION, batch, clock++, writeId).toByteString().asReadOnlyByteBuffer());
     }
 
-    CompletableFuture<Applied> add(RealNode primary, long id) {
-        return primary.write(fence(), rows(id, 1, 2));
+    CompletableFuture<ApplyResult> add(RealNode primary, long id) {
+        return primary.write(fence(), addRowsEntry(id, 1, 2));
     }
 
     static ParsedEntry entry(EntryType type, ByteBuffer payload) {
         return EntryDecoder.parse(type.getNumber(), 1, payload);
     }
 
-    static boolean reached(RealNode node, Lsn lsn) {
+    static boolean hasApplied(RealNode node, Lsn lsn) {
         return node.engine().appliedLsn().compareTo(lsn) >= 0;
     }
 

@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation;
 
 import io.lynse.model.NodeId;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import java.util.List;
 
 /** Injects disk faults. It never destroys the last disk with all committed writes, because no guarantee covers that. */
@@ -11,30 +11,30 @@ final class DiskFaults {
     static final long RESTORE_TIME = 5 * World.SECOND;
 
     private final Simulation simulation;
-    private final Faults faults;
+    private final FaultScheduler faults;
     private final List<SimNode> nodes;
 
-    DiskFaults(Simulation simulation, Faults faults, List<SimNode> nodes) {
+    DiskFaults(Simulation simulation, FaultScheduler faults, List<SimNode> nodes) {
         this.simulation = simulation;
         this.faults = faults;
         this.nodes = nodes;
     }
 
-    void slow(SimNode node, long lasts) {
+    void slowDown(SimNode node, long duration) {
         node.slowDisk(true);
-        faults.mend(lasts, () -> node.slowDisk(false));
+        faults.schedule(duration, () -> node.slowDisk(false));
     }
 
     /** Makes an fsync fail. The disk's content after the previous fsync is then unknown, and the process is restarted later. */
-    void fail(SimNode node, long lasts) {
+    void failFsync(SimNode node, long duration) {
         if (!node.isUp()) return;
         node.failDisk();
-        faults.mend(lasts, () -> faults.crash(node));
+        faults.schedule(duration, () -> faults.crash(node));
     }
 
     /** Replaces the disk with an empty one. */
     void wipe(SimNode node) {
-        if (!node.group.spares(node)) return;
+        if (!node.group.hasIntactPeer(node)) return;
         node.crash();
         node.wipe();
         faults.restartLater(node);
@@ -44,23 +44,23 @@ final class DiskFaults {
     enum Others {
         KEEP_RUNNING,
         /** They stay in the in-sync set. */
-        STOP_WITH_IT,
+        STOP_TOGETHER,
         /** They are marked stale before the node stops. */
         STOP_EARLIER
     }
 
     /** Copies the node's disk now. Later the node stops, and an operator starts it on that copy. */
-    void restore(SimNode node, long lasts, Others others) {
-        if (node.disk.givenUp() != null) return;
+    void restore(SimNode node, long duration, Others others) {
+        if (node.disk.rebuildMark() != null) return;
         SimDisk copy = node.disk.copy();
-        if (others != Others.KEEP_RUNNING) faults.mend(others == Others.STOP_EARLIER ? lasts / 2 : lasts, () -> stopOthers(node));
-        faults.mend(lasts, () -> {
+        if (others != Others.KEEP_RUNNING) faults.schedule(others == Others.STOP_EARLIER ? duration / 2 : duration, () -> stopOthers(node));
+        faults.schedule(duration, () -> {
             if (!node.isUp()) return;
             node.crash();
             int starts = node.starts();
-            faults.mend(RESTORE_TIME, () -> {
+            faults.schedule(RESTORE_TIME, () -> {
                 if (node.starts() != starts) return;
-                swapIn(node, copy, lasts);
+                swapIn(node, copy, duration);
                 node.start();
             });
         });
@@ -68,48 +68,48 @@ final class DiskFaults {
 
     private void stopOthers(SimNode node) {
         for (SimNode other : node.group.nodes) {
-            if (other != node) faults.crashFor(other, RESTORE_TIME + node.chance.between(0, 3 * World.SECOND));
+            if (other != node) faults.crashFor(other, RESTORE_TIME + node.random.between(0, 3 * World.SECOND));
         }
     }
 
     /** Replaces the disk if the product guarantees detection: another in-sync member has the lost writes, or the floor LSN reveals them. */
-    private void swapIn(SimNode node, SimDisk copy, long lasts) {
+    private void swapIn(SimNode node, SimDisk copy, long duration) {
         SimDisk current = node.disk;
         // A copy from an earlier epoch has lost its fence, and two old copies can act as each other's witness (docs/replication.md).
-        boolean sameFence = copy.standing.seen().equals(current.standing.seen()) && copy.standing.led().equals(current.standing.led());
-        if (!copy.node.equals(current.node) || !sameFence || node.group.nodes.stream().anyMatch(one -> one.disk.isRolledBack())) return;
-        boolean spared = node.group.spares(node);
+        boolean sameFence = copy.state.seenEpoch().equals(current.state.seenEpoch()) && copy.state.ledEpoch().equals(current.state.ledEpoch());
+        if (!copy.node.equals(current.node) || !sameFence || node.group.nodes.stream().anyMatch(member -> member.disk.isRolledBack())) return;
+        boolean hasIntactPeer = node.group.hasIntactPeer(node);
         boolean isPrimary = node.identity().equals(node.group.image().primary());
-        boolean belowFloor = isPrimary && current.isRight() && copy.last() < node.group.image().floor().value();
-        if (!spared && !belowFloor) return;
+        boolean belowFloor = isPrimary && current.isIntact() && copy.last() < node.group.image().floor().value();
+        if (!hasIntactPeer && !belowFloor) return;
         node.replaceDisk(copy, true);
         simulation.world.counts.copiedDisks++;
         if (isPrimary) simulation.world.counts.restoredPrimaries++;
-        if (!spared) faults.mend(World.SECOND + lasts / 2, () -> putBack(node, copy, current));
+        if (!hasIntactPeer) faults.schedule(World.SECOND + duration / 2, () -> restoreCurrentDisk(node, copy, current));
     }
 
     /** Restores the current disk, as an operator would while the group is blocked. */
-    private void putBack(SimNode node, SimDisk copy, SimDisk current) {
+    private void restoreCurrentDisk(SimNode node, SimDisk copy, SimDisk current) {
         if (node.disk != copy || !copy.isRolledBack() || !node.identity().equals(node.group.image().primary())) return;
         node.crash();
-        current.standing = copy.standing;
+        current.state = copy.state;
         node.replaceDisk(current, false);
         node.start();
     }
 
     /** Starts the node on a copy of another node's disk, and thus with that node's identity. An operator intervenes later. */
-    void copy(SimNode node, SimNode from, long lasts) {
+    void startOnCopyOf(SimNode node, SimNode from, long duration) {
         // If that identity has run at this address, its disk is an old copy of that member: see restore.
-        if (node == from || node.hasHeld(from.disk.node) || !from.hasOwnDisk() || from.disk.givenUp() != null || !node.group.spares(node)) return;
+        if (node == from || node.hasHeld(from.disk.node) || !from.hasOwnDisk() || from.disk.rebuildMark() != null || !node.group.hasIntactPeer(node)) return;
         NodeId next = node.nextId();
         node.crash();
         node.replaceDisk(from.disk.copy(), false);
         simulation.world.counts.copiedDisks++;
         faults.restartLater(node);
-        faults.mend(World.SECOND + lasts, () -> {
+        faults.schedule(World.SECOND + duration, () -> {
             if (node.hasOwnDisk()) return; // wiped in the meantime
-            Standing.Place place = node.disk.standing.place();
-            boolean ofThisGroup = place != null && place.view().group().equals(node.group.id); // check the current disk, which may be a different copy by now
+            PersistentState.Assignment assignment = node.disk.state.assignment();
+            boolean ofThisGroup = assignment != null && assignment.view().group().equals(node.group.id); // check the current disk, which may be a different copy by now
             node.crash();
             if (ofThisGroup) node.adoptCopy(next);
             else node.wipe();

@@ -23,22 +23,22 @@ final class LogShipping {
         this.node = node;
     }
 
-    void begin(MemberImage to, Fence fence, long stream, Lsn from) {
+    void start(MemberImage to, Fence fence, long stream, Lsn from) {
         cursors.put(to, new Cursor(fence, stream, from.value()));
-        pump(to);
+        sendPending(to);
     }
 
     void stop(MemberImage to) {
         cursors.remove(to);
     }
 
-    void pumpAll() {
-        for (MemberImage to : new ArrayList<>(cursors.keySet())) pump(to);
+    void sendPendingToAll() {
+        for (MemberImage to : new ArrayList<>(cursors.keySet())) sendPending(to);
     }
 
-    private void pump(MemberImage to) {
+    private void sendPending(MemberImage to) {
         Cursor cursor = cursors.get(to);
-        MemberCore.ActiveMembers leading = node.leading();
+        MemberCore.InSyncMembers leading = node.leading();
         if (cursor == null || leading == null) return;
         long next = cursor.next;
         if (next < node.disk.first()) return; // already trimmed, so the follower needs a snapshot
@@ -48,7 +48,7 @@ final class LogShipping {
                 var frame = new Frame(cursor.fence, cursor.stream, new Lsn(next), entry.epoch(), index, index == entry.frames() - 1,
                         entry.sentId(), entry.change(), leading.committed());
                 MemberImage from = node.identity();
-                simulation.toNode(node.address, to.uri(), receiver -> receiver.receive(from, frame));
+                simulation.sendToNode(node.address, to.uri(), receiver -> receiver.receive(from, frame));
             }
         }
         cursors.put(to, new Cursor(cursor.fence, cursor.stream, next));

@@ -2,23 +2,23 @@ package io.lynse.tests.simulation;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.failover.ForcedPromotion;
-import io.lynse.coordinator.health.GroupWatch;
+import io.lynse.coordinator.health.GroupMonitorCore;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.WriteAttempts;
 import io.lynse.coordinator.write.PartOutcome;
-import io.lynse.coordinator.write.WriteVerdict;
+import io.lynse.coordinator.write.WriteErrors;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Ids;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +42,7 @@ public class PlantedBug {
     }
 
     /** Returns the actions that a coordinator executes for a group in place of these actions. */
-    public List<GroupWatch.Action> actions(GroupWatch watch, ShardGroupImage group, GroupWatch.Event event, List<GroupWatch.Action> actions) {
+    public List<GroupMonitorCore.Action> actions(GroupMonitorCore monitor, ShardGroupImage group, GroupMonitorCore.Event event, List<GroupMonitorCore.Action> actions) {
         return actions;
     }
 
@@ -52,12 +52,12 @@ public class PlantedBug {
     }
 
     /** Returns whether a "connection refused" error triggers a probe before the next interval. */
-    public boolean looksAtOnce() {
+    public boolean probesImmediately() {
         return true;
     }
 
     /** Returns whether a leader releases its lease if another coordinator can reach a node that it cannot. */
-    public boolean givesUp() {
+    public boolean releasesLease() {
         return true;
     }
 
@@ -76,13 +76,13 @@ public class PlantedBug {
     }
 
     /** Returns whether every probe carries the current assignment, so that a lost one is repeated. */
-    public boolean probesCarryViews() {
+    public boolean probesCarryAssignments() {
         return true;
     }
 
     /** Returns whether a forced promotion is reported to the operator as confirmed by every member. */
     public boolean isKnownToAll(ForcedPromotion forced) {
-        return forced.isKnownToAll();
+        return forced.isConfirmedByAll();
     }
 
     /** Returns the reason why a coordinator expects no failover, if there is one. */
@@ -91,23 +91,23 @@ public class PlantedBug {
     }
 
     /** Returns the reason that a client receives with an unconfirmed read. */
-    public String toldUnconfirmed(String reason) {
+    public String reportedUnconfirmedReason(String reason) {
         return reason;
     }
 
     /** Returns the write id for an attempt. */
-    public WriteId retried(WriteId id, int attempt) {
+    public RequestKey writeIdForAttempt(RequestKey id, int attempt) {
         return id;
     }
 
     /** Returns the retry state of a write after an attempt that got no response. */
-    public WriteAttempts unanswered(WriteAttempts attempts) {
-        return attempts.unanswered();
+    public WriteAttempts afterNoResponse(WriteAttempts attempts) {
+        return attempts.onUnknownOutcome();
     }
 
     /** Returns the error that a client receives for a write to several groups. */
-    public Optional<LynseError> verdict(List<PartOutcome> outcomes, Ids ids) {
-        return WriteVerdict.of(outcomes, ids);
+    public Optional<LynseError> clientError(List<PartOutcome> outcomes, Ids ids) {
+        return WriteErrors.of(outcomes, ids);
     }
 
     public boolean wipeKeepsId() {
@@ -115,7 +115,7 @@ public class PlantedBug {
     }
 
     /** Returns the persistent state with which a node starts. */
-    public Standing onStart(Standing stored) {
+    public PersistentState onStart(PersistentState stored) {
         return stored;
     }
 
@@ -124,21 +124,21 @@ public class PlantedBug {
     }
 
     /** Returns whether a member checksums its current state instead of the state at the checksum entry. */
-    public boolean sumsLate(SimNode node) {
+    public boolean checksumsLate(SimNode node) {
         return false;
     }
 
     /**
      * Returns the data integrity that a coordinator assumes for a member.
      *
-     * @param leads whether the member is currently the primary
+     * @param isPrimary whether the member is currently the primary
      */
-    public CopyState heard(CopyState copy, boolean leads) {
-        return copy;
+    public DataIntegrity assumedIntegrity(DataIntegrity integrity, boolean isPrimary) {
+        return integrity;
     }
 
     /** Returns whether a snapshot is verified against its checksums before it is installed. */
-    public boolean verifiesFiles() {
+    public boolean verifiesSnapshots() {
         return true;
     }
 
@@ -146,7 +146,7 @@ public class PlantedBug {
         return true;
     }
 
-    public ShardGroupImage groupSeenByWatch(ShardGroupImage group) {
+    public ShardGroupImage groupSeenByMonitor(ShardGroupImage group) {
         return group;
     }
 }

@@ -36,7 +36,7 @@ class ScenarioTest {
         node(0).start();
         cluster.runFor(3 * SECOND);
         assertThat(node(0).leading()).isNotNull();
-        assertThat(group().image().epoch()).isGreaterThan(old.standing.led());
+        assertThat(group().image().epoch()).isGreaterThan(old.state.ledEpoch());
 
         restorePrimaryWhileReplicaIsDown(old);
 
@@ -59,13 +59,13 @@ class ScenarioTest {
 
         assertThat(node(0).leading()).isNull();
         assertThat(node(1).disk.last()).isGreaterThan(old.last());
-        force(node(1));
+        forcePromote(node(1));
         assertThat(group().image().floor().value()).isZero();
         assertThat(cluster.heal()).containsExactly(group());
     }
 
     @Test
-    void aDeadReplicaOfAnIdleGroupIsMarkedStaleSoThatTheRestartedPrimaryLeads() {
+    void deadReplicaOfIdleGroupIsMarkedStaleSoRestartedPrimaryIsPromoted() {
         cluster.runFor(6 * SECOND);
         cluster.stopClients();
         cluster.runFor(10 * SECOND);
@@ -131,7 +131,7 @@ class ScenarioTest {
 
     /** After two forced promotions, the second candidate holds entries that only the first history committed. */
     @Test
-    void aForcedCandidateThatDoesNotLeadYetMayShowItsOwnCommittedWrites() {
+    void forcedCandidateMayServeItsOwnBranchBeforeItIsPrimary() {
         cluster = Simulation.scripted(3, 0);
         cluster.runFor(6 * SECOND);
         node(2).crash();
@@ -140,14 +140,14 @@ class ScenarioTest {
         long applied = node(1).applied();
         node(0).crash();
         node(2).start();
-        force(node(2));
+        forcePromote(node(2));
         assertThat(node(2).disk.last()).isLessThan(applied);
-        force(node(1));
+        forcePromote(node(1));
         assertThat(node(1).leading()).isNull();
 
-        Ghost ghost = group().ghost;
+        Oracle oracle = group().oracle;
         long epoch = group().image().epoch().value();
-        assertThat(ghost.read(0, applied, node(1).rows().value(0), epoch, ghost.moment())).isEqualTo(Ghost.Shown.LOST);
+        assertThat(oracle.checkRead(0, applied, node(1).rows().value(0), epoch, oracle.readStart())).isEqualTo(Oracle.Freshness.LOST_BRANCH);
 
         startOn(node(1), node(1).disk, false);
         node(0).start();
@@ -173,8 +173,8 @@ class ScenarioTest {
         node.start();
     }
 
-    private void force(SimNode candidate) {
-        Objects.requireNonNull(cluster.leader()).force(group(), candidate.identity());
+    private void forcePromote(SimNode candidate) {
+        Objects.requireNonNull(cluster.leader()).forcePromote(group(), candidate.identity());
         cluster.runFor(SECOND / 5);
         assertThat(group().primary()).isSameAs(candidate);
     }

@@ -4,24 +4,24 @@ package io.lynse.tests.simulation;
 final class SimClock {
 
     private final World world;
-    private final Chance chance;
+    private final RandomSource random;
     private double rate;
     private long changedAt; // in simulation time
-    private long monotonicThen;
-    private long wallAhead; // relative to the monotonic clock
+    private long monotonicAtChange;
+    private long wallOffset; // relative to the monotonic clock
     private boolean suspended;
     private long suspendedAt;
     private long wokeAt; // in simulation time
 
     SimClock(World world, String machine) {
         this.world = world;
-        chance = world.chance("clock " + machine);
+        random = world.randomSource("clock " + machine);
         drift();
         boot();
     }
 
     long nanos() {
-        return suspended ? monotonicThen : monotonicThen + (long) ((world.now() - changedAt) * rate);
+        return suspended ? monotonicAtChange : monotonicAtChange + (long) ((world.now() - changedAt) * rate);
     }
 
     /** Returns the simulation time until the monotonic clock reaches {@code nanos}, at its current rate. */
@@ -30,7 +30,7 @@ final class SimClock {
     }
 
     long wallNanos() {
-        return nanos() + wallAhead;
+        return nanos() + wallOffset;
     }
 
     long wallMillis() {
@@ -41,24 +41,24 @@ final class SimClock {
     void boot() {
         long wall = wallNanos();
         changedAt = world.now();
-        monotonicThen = chance.between(0, 1_000 * World.SECOND);
-        wallAhead = wall - monotonicThen;
+        monotonicAtChange = random.between(0, 1_000 * World.SECOND);
+        wallOffset = wall - monotonicAtChange;
     }
 
     /** Changes the clock's rate. */
     void drift() {
-        monotonicThen = nanos();
+        monotonicAtChange = nanos();
         changedAt = world.now();
-        rate = 0.95 + chance.fraction() * 0.1;
+        rate = 0.95 + random.fraction() * 0.1;
     }
 
     /** Makes the wall clock jump forward or back. */
-    void setWall() {
-        wallAhead += chance.between(-30 * World.SECOND, 30 * World.SECOND);
+    void jumpWallClock() {
+        wallOffset += random.between(-30 * World.SECOND, 30 * World.SECOND);
     }
 
     void suspend() {
-        monotonicThen = nanos();
+        monotonicAtChange = nanos();
         suspended = true;
         suspendedAt = world.now();
     }
@@ -76,6 +76,6 @@ final class SimClock {
         suspended = false;
         wokeAt = world.now();
         changedAt = world.now();
-        wallAhead += world.now() - suspendedAt;
+        wallOffset += world.now() - suspendedAt;
     }
 }

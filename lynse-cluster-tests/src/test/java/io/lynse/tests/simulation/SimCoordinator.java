@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.coordinator.health.GroupWatch;
+import io.lynse.coordinator.health.GroupMonitorCore;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.MetadataContact;
 import io.lynse.coordinator.routing.ReadAttempts;
@@ -14,8 +14,8 @@ import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.replication.Answer;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestResult;
+import io.lynse.shard.replication.RequestKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,32 +36,32 @@ final class SimCoordinator {
     final String address;
     private final Simulation simulation;
     private final World world;
-    private final Chance chance;
+    private final RandomSource random;
     private final SimClock clock;
 
     private ClusterImage image;
     private LeaseCore lease;
-    private final Map<ShardGroupId, SimWatch> watches = new LinkedHashMap<>();
+    private final Map<ShardGroupId, SimGroupMonitor> monitors = new LinkedHashMap<>();
     private boolean up;
     private boolean paused;
     private long incarnation;
     private final Set<ShardGroupId> proposing = new HashSet<>(); // groups with a switchover proposal in flight
-    private boolean clockStoodStill;
-    private MetadataContact contact = MetadataContact.NONE_ASKED;
+    private boolean clockWasSuspended;
+    private MetadataContact contact = MetadataContact.NONE_PENDING;
     private boolean confirming;
-    private long heardAt;
+    private long lastMetadataContact;
 
     SimCoordinator(Simulation simulation, String address) {
         this.simulation = simulation;
         this.world = simulation.world;
         this.address = address;
-        chance = world.chance("coordinator " + address);
+        random = world.randomSource("coordinator " + address);
         clock = new SimClock(world, address);
         image = simulation.metadata.image();
         lease = new LeaseCore(simulation.bug.lease(LEASE), new LeaseImage.Holder(address, "0"), leaseNanos());
-        simulation.network.listen(address, () -> up);
+        simulation.network.register(address, () -> up);
         simulation.metadata.watch(seen -> {
-            if (up && !paused && !simulation.network.isCut("metadata", address)) see(seen);
+            if (up && !paused && !simulation.network.isCut("metadata", address)) updateImage(seen);
         });
         start();
     }
@@ -79,8 +79,8 @@ final class SimCoordinator {
     }
 
     /** Returns whether the coordinator may wrongly consider its lease valid, because its machine and clock were suspended. */
-    boolean clockStoodStill() {
-        return clockStoodStill;
+    boolean clockWasSuspended() {
+        return clockWasSuspended;
     }
 
     boolean isUp() {
@@ -95,20 +95,20 @@ final class SimCoordinator {
         up = true;
         paused = false;
         clock.wake();
-        clockStoodStill = false;
+        clockWasSuspended = false;
         incarnation++;
         image = simulation.metadata.image();
         lease = new LeaseCore(simulation.bug.lease(LEASE), new LeaseImage.Holder(address, Long.toString(incarnation)), leaseNanos());
         lease.observe(image.lease(), leaseNanos());
         proposing.clear();
-        contact = MetadataContact.NONE_ASKED;
+        contact = MetadataContact.NONE_PENDING;
         confirming = false;
         for (ShardGroupId group : image.groups().keySet()) {
-            var watch = new SimWatch(this, simulation, group);
-            watches.put(group, watch);
-            later(chance.between(0, 500 * World.MILLI), () -> watch.on(new GroupWatch.Event.Tick()));
+            var monitor = new SimGroupMonitor(this, simulation, group);
+            monitors.put(group, monitor);
+            schedule(random.between(0, 500 * World.MILLI), () -> monitor.on(new GroupMonitorCore.Event.Tick()));
         }
-        every(100 * World.MILLI, this::renew);
+        scheduleEvery(100 * World.MILLI, this::renew);
     }
 
     void crash() {
@@ -129,43 +129,43 @@ final class SimCoordinator {
     /** Pauses the process and also stops its monotonic clock. */
     void suspend() {
         clock.suspend();
-        clockStoodStill = true;
+        clockWasSuspended = true;
         pause();
     }
 
     /** Returns the lease epoch if this coordinator currently considers itself the leader. */
-    Optional<LeaseEpoch> leads() {
+    Optional<LeaseEpoch> leaderEpoch() {
         // A response to an earlier renewal may still be in flight, and would be measured from a time before the suspension.
-        if (clockStoodStill && !clock.isSuspended() && world.now() - clock.wokeAt() > 6 * World.SECOND && lease.leads(leaseNanos()).isEmpty()) clockStoodStill = false;
-        return up ? lease.leads(leaseNanos()) : Optional.empty();
+        if (clockWasSuspended && !clock.isSuspended() && world.now() - clock.wokeAt() > 6 * World.SECOND && lease.heldLease(leaseNanos()).isEmpty()) clockWasSuspended = false;
+        return up ? lease.heldLease(leaseNanos()) : Optional.empty();
     }
 
     // ---- lease and metadata
 
-    private void see(ClusterImage seen) {
-        contact = contact.heard();
-        heardAt = world.now();
+    private void updateImage(ClusterImage seen) {
+        contact = contact.onResponse();
+        lastMetadataContact = world.now();
         lease.observe(seen.lease(), leaseNanos());
         if (seen.metaEpoch() < image.metaEpoch()) return;
         ClusterImage before = image;
         image = seen;
-        watches.forEach((group, watch) -> {
-            if (!group(group).equals(before.group(group))) watch.on(new GroupWatch.Event.Tick());
+        monitors.forEach((group, monitor) -> {
+            if (!group(group).equals(before.group(group))) monitor.on(new GroupMonitorCore.Event.Tick());
         });
     }
 
     private void renew() {
-        lease.due(leaseNanos()).ifPresent(command -> ask(command, reply -> {
-            if (reply instanceof SimMetadata.Reply.Answered(Decision decision, ClusterImage after)) {
+        lease.nextCommand(leaseNanos()).ifPresent(command -> callMetadata(command, reply -> {
+            if (reply instanceof SimMetadata.Reply.Decided(Decision decision, ClusterImage after)) {
                 if (simulation.bug.countsFromReply()) {
-                    lease.failed();
-                    lease.due(leaseNanos());
+                    lease.onFailed();
+                    lease.nextCommand(leaseNanos());
                 }
-                see(after);
-                if (decision instanceof Decision.Accepted) lease.answered(after.lease(), leaseNanos());
-                else lease.failed();
+                updateImage(after);
+                if (decision instanceof Decision.Accepted) lease.onAccepted(after.lease(), leaseNanos());
+                else lease.onFailed();
             } else {
-                lease.failed();
+                lease.onFailed();
             }
         }));
     }
@@ -174,42 +174,42 @@ final class SimCoordinator {
     void confirmImage() {
         if (confirming) return;
         confirming = true;
-        contact = contact.asked(nanos());
-        long was = incarnation;
-        simulation.readMetadata(address, answer -> {
-            if (was == incarnation && up) awake(() -> {
+        contact = contact.onRequest(nanos());
+        long startedIncarnation = incarnation;
+        simulation.readMetadata(address, response -> {
+            if (startedIncarnation == incarnation && up) runWhenAwake(() -> {
                 confirming = false;
-                if (answer instanceof SimMetadata.Reply.Answered(Decision _, ClusterImage after)) see(after);
-            }, was);
+                if (response instanceof SimMetadata.Reply.Decided(Decision _, ClusterImage after)) updateImage(after);
+            }, startedIncarnation);
         });
     }
 
     /** Returns the simulation time of the last message from the metadata. */
-    long heardAt() {
-        return heardAt;
+    long lastMetadataContact() {
+        return lastMetadataContact;
     }
 
     Optional<String> whyNoPromotion() {
-        return simulation.bug.whyNoPromotion(contact.whyNoPromotion(SimRead.DETECTION, nanos()));
+        return simulation.bug.whyNoPromotion(contact.noPromotionReason(SimRead.FAILURE_DETECTION_TIME, nanos()));
     }
 
-    private void ask(Command command, Consumer<SimMetadata.Reply> reply) {
-        long was = incarnation;
-        contact = contact.asked(nanos());
-        simulation.toMetadata(address, command, answer -> {
-            if (was == incarnation && up) awake(() -> reply.accept(answer), was);
+    private void callMetadata(Command command, Consumer<SimMetadata.Reply> reply) {
+        long startedIncarnation = incarnation;
+        contact = contact.onRequest(nanos());
+        simulation.sendToMetadata(address, command, response -> {
+            if (startedIncarnation == incarnation && up) runWhenAwake(() -> reply.accept(response), startedIncarnation);
         });
     }
 
     /**
      * Proposes a command.
      *
-     * @param settled runs after the response, or when the outcome is declared unknown
+     * @param onSettled runs after the response, or when the outcome is declared unknown
      */
-    void propose(Command command, Runnable settled) {
-        ask(command, reply -> {
-            if (reply instanceof SimMetadata.Reply.Answered(Decision _, ClusterImage after)) see(after);
-            settled.run();
+    void propose(Command command, Runnable onSettled) {
+        callMetadata(command, reply -> {
+            if (reply instanceof SimMetadata.Reply.Decided(Decision _, ClusterImage after)) updateImage(after);
+            onSettled.run();
         });
     }
 
@@ -217,31 +217,31 @@ final class SimCoordinator {
 
     /** Reports a "connection refused" error to the local group monitor and to the leader. */
     void suspect(ShardGroupId group, String uri) {
-        watch(group).on(new GroupWatch.Event.Suspected(uri));
-        toLeader(group, new GroupWatch.Event.Suspected(uri));
+        monitor(group).on(new GroupMonitorCore.Event.Suspected(uri));
+        sendToLeader(group, new GroupMonitorCore.Event.Suspected(uri));
     }
 
-    private SimWatch watch(ShardGroupId group) {
-        return Objects.requireNonNull(watches.get(group));
+    private SimGroupMonitor monitor(ShardGroupId group) {
+        return Objects.requireNonNull(monitors.get(group));
     }
 
-    void toLeader(ShardGroupId group, GroupWatch.Event event) {
+    void sendToLeader(ShardGroupId group, GroupMonitorCore.Event event) {
         LeaseImage.Holder leader = image.lease().holder();
-        if (leader != null && !leader.coordinator().equals(address)) to(leader.coordinator(), group, event);
+        if (leader != null && !leader.coordinator().equals(address)) sendTo(leader.coordinator(), group, event);
     }
 
-    void to(String other, ShardGroupId group, GroupWatch.Event event) {
-        simulation.toCoordinator(address, other, receiver -> receiver.watch(group).on(event));
+    void sendTo(String other, ShardGroupId group, GroupMonitorCore.Event event) {
+        simulation.sendToCoordinator(address, other, receiver -> receiver.monitor(group).on(event));
     }
 
-    void toOthers(ShardGroupId group, GroupWatch.Event event) {
-        for (String name : simulation.coordinatorNames()) if (!name.equals(address)) to(name, group, event);
+    void sendToOthers(ShardGroupId group, GroupMonitorCore.Event event) {
+        for (String name : simulation.coordinatorNames()) if (!name.equals(address)) sendTo(name, group, event);
     }
 
-    void giveUp(String uri) {
-        if (!simulation.bug.givesUp()) return;
-        lease.giveUp(leaseNanos()).ifPresent(release -> {
-            world.counts.leasesGivenUp++;
+    void releaseLease(String uri) {
+        if (!simulation.bug.releasesLease()) return;
+        lease.stepDown(leaseNanos()).ifPresent(release -> {
+            world.counts.leasesReleased++;
             world.trace(9, () -> address + " gives the lease up: another coordinator reaches " + uri);
             propose(release, () -> {});
         });
@@ -251,47 +251,47 @@ final class SimCoordinator {
     void switchOver(ShardGroupId id) {
         ShardGroupImage group = group(id);
         List<MemberImage> others = group.activeMembers().stream().filter(member -> !member.equals(group.primary()) && member.bound()).toList();
-        if (others.isEmpty() || leads().isEmpty()) return;
-        MemberImage candidate = others.get(chance.below(others.size()));
+        if (others.isEmpty() || leaderEpoch().isEmpty()) return;
+        MemberImage candidate = others.get(random.below(others.size()));
         // As in the product, the candidate is probed first, and must have caught up since its last restart.
-        simulation.toNode(address, candidate.uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
+        simulation.sendToNode(address, candidate.uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
             if (!report.unverified()) beginSwitchOver(group, candidate);
         }))));
     }
 
     private void beginSwitchOver(ShardGroupImage group, MemberImage candidate) {
-        simulation.toNode(address, group.primary().uri(), SimNode::handOver);
+        simulation.sendToNode(address, group.primary().uri(), SimNode::handOver);
         world.trace(11, () -> address + " begins a switchover to " + candidate);
-        for (int look = 1; look <= 20; look++) later(look * 100 * World.MILLI, () -> switchOver(group, candidate));
+        for (int poll = 1; poll <= 20; poll++) schedule(poll * 100 * World.MILLI, () -> switchOver(group, candidate));
     }
 
-    private void switchOver(ShardGroupImage begun, MemberImage candidate) {
-        Optional<LeaseEpoch> leading = leads();
-        ShardGroupId id = begun.id();
+    private void switchOver(ShardGroupImage atStart, MemberImage candidate) {
+        Optional<LeaseEpoch> leading = leaderEpoch();
+        ShardGroupId id = atStart.id();
         ShardGroupImage group = group(id);
-        if (leading.isEmpty() || proposing.contains(id) || !group.epoch().equals(begun.epoch())) return;
-        simulation.toNode(address, group.primary().uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
-            if (!report.handedOver() || proposing.contains(id) || !group(id).epoch().equals(begun.epoch())) return;
+        if (leading.isEmpty() || proposing.contains(id) || !group.epoch().equals(atStart.epoch())) return;
+        simulation.sendToNode(address, group.primary().uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
+            if (!report.handedOver() || proposing.contains(id) || !group(id).epoch().equals(atStart.epoch())) return;
             proposing.add(id);
-            propose(new Command.Led(leading.get(), new Command.SwitchOver(id, candidate, group.epoch(), group.epoch())), () -> proposing.remove(id));
+            propose(new Command.UnderLease(leading.get(), new Command.SwitchOver(id, candidate, group.epoch(), group.epoch())), () -> proposing.remove(id));
         }))));
     }
 
     /** Simulates an operator's forced promotion, which accepts the loss of the writes that the candidate lacks. */
-    void force(SimGroup group, MemberImage candidate) {
-        leads().ifPresent(lease -> new SimForce(this, simulation, group, candidate, lease).go());
+    void forcePromote(SimGroup group, MemberImage candidate) {
+        leaderEpoch().ifPresent(lease -> new SimForcedPromotion(this, simulation, group, candidate, lease).start());
     }
 
     /**
      * Proposes a command.
      *
-     * @param answered receives the decision and the resulting image; never called if the outcome is unknown
+     * @param onDecision receives the decision and the resulting image; never called if the outcome is unknown
      */
-    void proposes(Command command, BiConsumer<Decision, ClusterImage> answered) {
-        ask(command, reply -> {
-            if (!(reply instanceof SimMetadata.Reply.Answered(Decision decision, ClusterImage after))) return;
-            see(after);
-            answered.accept(decision, after);
+    void proposeForDecision(Command command, BiConsumer<Decision, ClusterImage> onDecision) {
+        callMetadata(command, reply -> {
+            if (!(reply instanceof SimMetadata.Reply.Decided(Decision decision, ClusterImage after))) return;
+            updateImage(after);
+            onDecision.accept(decision, after);
         });
     }
 
@@ -300,29 +300,29 @@ final class SimCoordinator {
     /**
      * Routes a write.
      *
-     * @param patience the timeout, on the coordinator's clock
+     * @param timeout the timeout, on the coordinator's clock
      */
-    void write(ShardGroupId group, WriteId id, SimEntry.Change change, int frames, long patience, Consumer<Answer> reply) {
-        awake(() -> new SimWrite(this, simulation, group, id, change, frames, nanos() + patience, reply).go(), incarnation);
+    void write(ShardGroupId group, RequestKey id, SimEntry.Change change, int frames, long timeout, Consumer<RequestResult> reply) {
+        runWhenAwake(() -> new SimWrite(this, simulation, group, id, change, frames, nanos() + timeout, reply).tryNext(), incarnation);
     }
 
     /**
      * Routes a read.
      *
-     * @param patience the timeout, on the coordinator's clock
+     * @param timeout the timeout, on the coordinator's clock
      */
-    void read(ShardGroupId id, int key, ReadAttempts.Need need, boolean spread, long patience, Consumer<SimRead.Told> reply) {
-        awake(() -> {
-            ReadAttempts first = ReadAttempts.first(need, spread ? chance.below(group(id).activeMembers().size()) : 0);
-            new SimRead(this, simulation, id, key, first, nanos() + patience, reply).go();
+    void read(ShardGroupId id, int key, ReadAttempts.Requirement need, boolean fromAnyMember, long timeout, Consumer<SimRead.Result> reply) {
+        runWhenAwake(() -> {
+            ReadAttempts first = ReadAttempts.first(need, fromAnyMember ? random.below(group(id).activeMembers().size()) : 0);
+            new SimRead(this, simulation, id, key, first, nanos() + timeout, reply).tryNext();
         }, incarnation);
     }
 
     // ---- helpers
 
     /** Returns a random backoff before a retry. */
-    long moment() {
-        return chance.between(20 * World.MILLI, 120 * World.MILLI);
+    long backoff() {
+        return random.between(20 * World.MILLI, 120 * World.MILLI);
     }
 
     /** Returns the group from this coordinator's image. */
@@ -330,7 +330,7 @@ final class SimCoordinator {
         return image.group(id);
     }
 
-    GroupView view(ShardGroupImage group) {
+    GroupView assignment(ShardGroupImage group) {
         var replicas = new ArrayList<GroupView.Replica>();
         for (ReplicaImage replica : group.replicas()) replicas.add(new GroupView.Replica(member(replica.member()), replica.state()));
         return new GroupView(image.clusterId(), group.id(), group.epoch(), image.metaEpoch(), group.version(), member(group.primary()), replicas, "", List.of(), image.durability());
@@ -341,29 +341,29 @@ final class SimCoordinator {
     }
 
     void whenUp(Runnable work) {
-        awake(work, incarnation);
+        runWhenAwake(work, incarnation);
     }
 
-    private void awake(Runnable work, long was) {
-        if (!up || was != incarnation) return;
-        if (paused) world.after(50 * World.MILLI, () -> awake(work, was));
+    private void runWhenAwake(Runnable work, long startedIncarnation) {
+        if (!up || startedIncarnation != incarnation) return;
+        if (paused) world.schedule(50 * World.MILLI, () -> runWhenAwake(work, startedIncarnation));
         else work.run();
     }
 
     /** Schedules work for a time on this coordinator's clock. */
-    void at(long nanos, Runnable work) {
-        later(clock.until(nanos), work);
+    void scheduleAt(long nanos, Runnable work) {
+        schedule(clock.until(nanos), work);
     }
 
-    void later(long delay, Runnable work) {
-        long was = incarnation;
-        world.after(delay, () -> awake(work, was));
+    void schedule(long delay, Runnable work) {
+        long startedIncarnation = incarnation;
+        world.schedule(delay, () -> runWhenAwake(work, startedIncarnation));
     }
 
-    private void every(long interval, Runnable work) {
-        later(interval, () -> {
+    private void scheduleEvery(long interval, Runnable work) {
+        schedule(interval, () -> {
             work.run();
-            every(interval, work);
+            scheduleEvery(interval, work);
         });
     }
 }

@@ -1,13 +1,13 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.MemberLog;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import io.lynse.storage.log.EpochEnd;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,25 +19,25 @@ import org.jspecify.annotations.Nullable;
 public final class SimDisk {
 
     public final NodeId node;
-    public Standing standing = Standing.NEW;
+    public PersistentState state = PersistentState.NEW;
 
-    private long held; // the durable LSN of the disk that this older copy replaced
+    private long replacedDurableLsn; // the durable LSN of the disk that this older copy replaced
     private boolean rolledBack;
     private boolean reconciled;
 
     private final List<SimEntry> entries = new ArrayList<>(); // includes trimmed entries; only the oracle may read those before first
     private long first = 1;
     private long durable;
-    private long cuts; // an fsync that was requested before a truncation has no effect after it
+    private long truncations; // an fsync that was requested before a truncation has no effect after it
 
     private SimRows checkpoint = new SimRows();
     private long checkpointLsn;
 
-    private @Nullable GivenUp givenUp;
-    private boolean damaged; // whether the disk was ever corrupted, in any way
+    private @Nullable RebuildMark rebuildMark;
+    private boolean everCorrupted; // whether the disk was ever corrupted, in any way
 
     /** Records that the data is known to be corrupt and is marked for rebuild. */
-    record GivenUp(CopyState state, String reason) {}
+    record RebuildMark(DataIntegrity state, String reason) {}
 
     SimDisk(NodeId node) {
         this.node = node;
@@ -55,8 +55,8 @@ public final class SimDisk {
         return first;
     }
 
-    long cuts() {
-        return cuts;
+    long truncations() {
+        return truncations;
     }
 
     public long checkpointLsn() {
@@ -75,14 +75,14 @@ public final class SimDisk {
         entries.add(entry);
     }
 
-    void forced(long upTo) {
+    void markDurable(long upTo) {
         durable = Math.max(durable, Math.min(upTo, last()));
     }
 
     void truncateFrom(long lsn) {
         while (last() >= lsn) entries.removeLast();
         durable = Math.min(durable, last());
-        cuts++;
+        truncations++;
         reconciled = true;
     }
 
@@ -99,27 +99,27 @@ public final class SimDisk {
     /**
      * Simulates a crash.
      *
-     * @param survives the last LSN that reached the disk, with or without an fsync
+     * @param survivingLsn the last LSN that reached the disk, with or without an fsync
      */
-    void crash(long survives) {
-        while (last() > survives) entries.removeLast();
+    void crash(long survivingLsn) {
+        while (last() > survivingLsn) entries.removeLast();
         durable = last();
-        cuts++;
+        truncations++;
     }
 
     /** Marks this disk as an older copy of another. It is exempt from having that disk's entries until a primary has reconciled it and it has caught up. */
-    void isCopyOf(SimDisk newer) {
+    void markOlderCopyOf(SimDisk newer) {
         rolledBack = true;
         reconciled = false;
-        held = Math.max(held, newer.durable);
+        replacedDurableLsn = Math.max(replacedDurableLsn, newer.durable);
     }
 
     boolean isRolledBack() {
         return rolledBack;
     }
 
-    boolean lacksWhatItHeld() {
-        return rolledBack && durable < held;
+    boolean lacksPreviouslyDurableEntries() {
+        return rolledBack && durable < replacedDurableLsn;
     }
 
     /**
@@ -127,7 +127,7 @@ public final class SimDisk {
      *
      * @param hasCommitted whether the disk has every committed entry
      */
-    void settle(boolean hasCommitted) {
+    void markCurrentIfCaughtUp(boolean hasCommitted) {
         if (reconciled && hasCommitted) rolledBack = false;
     }
 
@@ -143,75 +143,75 @@ public final class SimDisk {
     /** Returns a copy with the same content and a different identity. */
     SimDisk copyAs(NodeId other) {
         var copy = new SimDisk(other);
-        copy.standing = standing;
+        copy.state = state;
         copy.entries.addAll(entries);
         copy.first = first;
         copy.durable = durable;
         copy.checkpoint = checkpoint.copy();
         copy.checkpointLsn = checkpointLsn;
-        copy.givenUp = givenUp;
-        copy.damaged = damaged;
+        copy.rebuildMark = rebuildMark;
+        copy.everCorrupted = everCorrupted;
         copy.rolledBack = rolledBack;
-        copy.held = held;
+        copy.replacedDurableLsn = replacedDurableLsn;
         return copy;
     }
 
     /** Replaces the data with the other disk's checkpoint. The identity is kept. */
-    void takeFiles(SimDisk from) {
+    void installSnapshotFrom(SimDisk from) {
         entries.clear();
         entries.addAll(from.entries.subList(0, (int) from.checkpointLsn));
         first = from.checkpointLsn + 1;
         durable = last();
         checkpoint = from.checkpoint.copy();
         checkpointLsn = from.checkpointLsn;
-        damaged = !checkpoint.isRight();
-        cuts++;
+        everCorrupted = !checkpoint.isIntact();
+        truncations++;
     }
 
     // ---- corruption
 
-    @Nullable GivenUp givenUp() {
-        return givenUp;
+    @Nullable RebuildMark rebuildMark() {
+        return rebuildMark;
     }
 
-    void giveUp(CopyState state, String reason) {
-        givenUp = new GivenUp(state, reason);
+    void markForRebuild(DataIntegrity state, String reason) {
+        rebuildMark = new RebuildMark(state, reason);
     }
 
     /** Destroys the log, and with it all other data. */
-    void ruin() {
+    void destroyLog() {
         entries.clear();
         first = 1;
         durable = 0;
         checkpoint = new SimRows();
         checkpointLsn = 0;
-        givenUp = new GivenUp(CopyState.LOST, "the log is damaged");
-        damaged = true;
-        cuts++;
+        rebuildMark = new RebuildMark(DataIntegrity.LOST, "the log is damaged");
+        everCorrupted = true;
+        truncations++;
     }
 
     /** Corrupts a row in the checkpoint, if the checkpoint has the same value for it. */
-    void alter(int key, @Nullable Long value, long instead, boolean evident) {
-        if (Objects.equals(checkpoint.value(key), value)) checkpoint.alter(key, instead, evident);
+    void corruptCheckpointRow(int key, @Nullable Long value, long corruptValue, boolean detectable) {
+        if (Objects.equals(checkpoint.value(key), value)) checkpoint.corrupt(key, corruptValue, detectable);
     }
 
-    void setDamaged() {
-        damaged = true;
+    void markCorrupted() {
+        everCorrupted = true;
     }
 
-    boolean wasDamaged() {
-        return damaged;
+    boolean wasCorrupted() {
+        return everCorrupted;
     }
 
-    boolean isRight() {
-        return givenUp == null && checkpoint.isRight();
+    boolean isIntact() {
+        return rebuildMark == null && checkpoint.isIntact();
     }
 
-    boolean showsDamage() {
-        return checkpoint.showsDamage();
+    boolean hasDetectableCorruption() {
+        return checkpoint.hasDetectableCorruption();
     }
 
-    void forgetResults() {
+    void clearCachedResults() {
         checkpoint.results().clear();
     }
 
@@ -219,17 +219,17 @@ public final class SimDisk {
         return checkpoint.copy();
     }
 
-    public MemberLog.Found found() {
+    public MemberLog.Recovered recoveredLog() {
         var ends = new ArrayList<EpochEnd>();
         for (int i = 0; i < entries.size(); i++) {
             Epoch epoch = entries.get(i).epoch();
             if (!ends.isEmpty() && ends.getLast().epoch().equals(epoch)) ends.removeLast();
             ends.add(new EpochEnd(epoch, new Lsn(i + 1)));
         }
-        var waiting = new LinkedHashMap<Lsn, WriteId>();
+        var unapplied = new LinkedHashMap<Lsn, RequestKey>();
         for (long lsn = checkpointLsn + 1; lsn <= last(); lsn++) {
-            if (!entry(lsn).isChecksum()) waiting.put(new Lsn(lsn), entry(lsn).writeId());
+            if (!entry(lsn).isChecksum()) unapplied.put(new Lsn(lsn), entry(lsn).writeId());
         }
-        return new MemberLog.Found(new Lsn(first), new EpochHistory(ends), new Lsn(checkpointLsn), waiting, checkpoint.results());
+        return new MemberLog.Recovered(new Lsn(first), new EpochHistory(ends), new Lsn(checkpointLsn), unapplied, checkpoint.results());
     }
 }

@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 import io.lynse.model.Epoch;
 import io.lynse.shard.replication.Outcome;
 import io.lynse.shard.replication.Payload;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writeId for a checksum entry, an id that no client uses
  */
-public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) {
+public record SimEntry(Epoch epoch, RequestKey writeId, Change change, int frames) {
 
     enum Kind { ADD, PUT, DELETE, CHECKSUM }
 
-    private static final Change SUM_UP = new Change(Kind.CHECKSUM, 0, 0);
+    private static final Change CHECKSUM_CHANGE = new Change(Kind.CHECKSUM, 0, 0);
 
     /**
      * One write to one key.
@@ -32,7 +32,7 @@ public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) 
     public record Done(boolean done) implements Outcome {}
 
     static SimEntry checksum(Epoch epoch, long lsn) {
-        return new SimEntry(epoch, new WriteId(0, lsn), SUM_UP, 1);
+        return new SimEntry(epoch, new RequestKey(0, lsn), CHECKSUM_CHANGE, 1);
     }
 
     boolean isChecksum() {
@@ -40,12 +40,12 @@ public record SimEntry(Epoch epoch, WriteId writeId, Change change, int frames) 
     }
 
     /** Returns the write id as the state machine and the network see it. A checksum entry has none, because it is never retried. */
-    @Nullable WriteId sentId() {
+    @Nullable RequestKey sentId() {
         return isChecksum() ? null : writeId;
     }
 
     /** Two entries at the same LSN are the same if their epochs and write ids are equal. */
-    boolean same(SimEntry other) {
+    boolean isSameAs(SimEntry other) {
         return epoch.equals(other.epoch) && writeId.equals(other.writeId);
     }
 }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class SimGroup {
 
     public final ShardGroupId id;
-    final DamageChecks damage;
-    final Ghost ghost;
+    final CorruptionChecks corruptionChecks;
+    final Oracle oracle;
     final List<SimNode> nodes = new ArrayList<>();
     private final Simulation simulation;
     private final List<String> addresses = new ArrayList<>();
@@ -24,14 +24,14 @@ public final class SimGroup {
     /**
      * Creates a group.
      *
-     * @param letter the prefix of its nodes' addresses
+     * @param addressPrefix the prefix of its nodes' addresses
      */
-    SimGroup(Simulation simulation, ShardGroupId id, char letter, int size) {
+    SimGroup(Simulation simulation, ShardGroupId id, char addressPrefix, int size) {
         this.simulation = simulation;
         this.id = id;
-        damage = new DamageChecks(simulation.world);
-        ghost = new Ghost(simulation.durability.minActiveMembers(), damage, simulation.world.counts);
-        for (int i = 1; i <= size; i++) addresses.add("" + letter + i);
+        corruptionChecks = new CorruptionChecks(simulation.world);
+        oracle = new Oracle(simulation.durability.minActiveMembers(), corruptionChecks, simulation.world.counts);
+        for (int i = 1; i <= size; i++) addresses.add("" + addressPrefix + i);
     }
 
     /** Returns the group as configured: no node id is bound yet, and all replicas are out of sync. */
@@ -55,24 +55,24 @@ public final class SimGroup {
         return node != null ? node : nodes.getFirst();
     }
 
-    void checkActive() {
-        ghost.activeHaveAll(image(), simulation::node);
+    void checkInSyncMembers() {
+        oracle.checkInSyncMembers(image(), simulation::node);
     }
 
     /** A node on an old copy of its disk may be the primary only if the copy has every committed entry. */
-    void checkLeader(SimNode node) {
+    void checkPrimary(SimNode node) {
         if (node.leading() == null || !node.disk.isRolledBack()) return;
-        if (!ghost.hasCommitted(node.disk)) {
+        if (!oracle.hasCommitted(node.disk)) {
             throw new Violation("a member on an outdated disk is never the primary", node.address + " is the primary with a log that ends at " + node.disk.last());
         }
         node.disk.markCurrent();
     }
 
     /** Returns whether another in-sync member has all committed data intact. */
-    boolean spares(SimNode chosen) {
+    boolean hasIntactPeer(SimNode chosen) {
         for (MemberImage member : image().activeMembers()) {
             SimNode node = simulation.node(member);
-            if (node != null && node != chosen && node.identity().equals(member) && node.isRight() && !node.lacksCommitted()) return true;
+            if (node != null && node != chosen && node.identity().equals(member) && node.isIntact() && !node.lacksCommitted()) return true;
         }
         return false;
     }
@@ -80,21 +80,21 @@ public final class SimGroup {
     /**
      * Returns the members that an operator could force-promote: those that are running and have intact data.
      *
-     * @param lacking whether to return only out-of-sync members
+     * @param outOfSyncOnly whether to return only out-of-sync members
      */
-    List<MemberImage> candidates(boolean lacking) {
+    List<MemberImage> candidates(boolean outOfSyncOnly) {
         ShardGroupImage group = image();
         List<MemberImage> active = group.activeMembers();
-        return group.members().stream().filter(member -> !member.equals(group.primary()) && isCandidate(member) && !(lacking && active.contains(member))).toList();
+        return group.members().stream().filter(member -> !member.equals(group.primary()) && isCandidate(member) && !(outOfSyncOnly && active.contains(member))).toList();
     }
 
     private boolean isCandidate(MemberImage member) {
         SimNode node = simulation.node(member);
-        return node != null && node.isUp() && node.identity().equals(member) && node.isRight() && !node.disk.isRolledBack();
+        return node != null && node.isUp() && node.identity().equals(member) && node.isIntact() && !node.disk.isRolledBack();
     }
 
     boolean allApplied() {
-        return ghost.allApplied(nodes);
+        return oracle.allApplied(nodes);
     }
 
     /**
@@ -102,18 +102,18 @@ public final class SimGroup {
      *
      * @return whether the group recovered without an operator
      */
-    boolean isHealed() {
+    boolean checkRecovered() {
         ShardGroupImage group = image();
         @Nullable SimNode primary = simulation.node(group.primary());
-        if (primary != null && (!primary.identity().equals(group.primary()) || primary.disk.givenUp() != null && !spares(primary))) {
+        if (primary != null && (!primary.identity().equals(group.primary()) || primary.disk.rebuildMark() != null && !hasIntactPeer(primary))) {
             // The member lost its disk just as it was promoted to replace an unresponsive primary. An operator must decide what may be lost.
             simulation.world.counts.waitingForOperators++;
             return false;
         }
         for (ReplicaImage replica : group.replicas()) {
-            if (simulation.durability.mirrors() && replica.state() != ReplicaState.ACTIVE) throw new Violation("all replicas rejoin the in-sync set", replica + " in " + group);
+            if (simulation.durability.synchronous() && replica.state() != ReplicaState.ACTIVE) throw new Violation("all replicas rejoin the in-sync set", replica + " in " + group);
         }
-        if (ghost.equalEverywhere(nodes)) simulation.world.counts.spread++;
+        if (oracle.checkFinalState(nodes)) simulation.world.counts.groupsWithSharedCorruption++;
         return true;
     }
 }

@@ -16,31 +16,31 @@ public final class SimNetwork {
     private record Link(String from, String to) {}
 
     private final World world;
-    private final Chance chance;
+    private final RandomSource random;
     private final Set<Link> cut = new HashSet<>();
     private final Map<Link, Long> lastDelivery = new HashMap<>();
     private final Map<String, Process> processes = new HashMap<>();
     private double loss;
-    private double doubling;
+    private double duplication;
     private double reordering;
 
     /** Reports whether a process is listening. */
     public interface Process {
-        boolean listens();
+        boolean isListening();
     }
 
     public SimNetwork(World world) {
         this.world = world;
-        chance = world.chance("network");
+        random = world.randomSource("network");
     }
 
-    public void listen(String address, Process process) {
+    public void register(String address, Process process) {
         processes.put(address, process);
     }
 
-    public void misbehave(double loss, double doubling, double reordering) {
+    public void setUnreliability(double loss, double duplication, double reordering) {
         this.loss = loss;
-        this.doubling = doubling;
+        this.duplication = duplication;
         this.reordering = reordering;
     }
 
@@ -54,13 +54,13 @@ public final class SimNetwork {
 
     public void healAll() {
         cut.clear();
-        misbehave(0, 0, 0);
+        setUnreliability(0, 0, 0);
     }
 
     /** Returns whether a connection attempt would get "connection refused": the machine is reachable, but no process listens. */
-    boolean refuses(String from, String to) {
+    boolean isConnectionRefused(String from, String to) {
         Process process = processes.get(to);
-        return process != null && !process.listens() && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
+        return process != null && !process.isListening() && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
     }
 
     public boolean isCut(String from, String to) {
@@ -75,15 +75,15 @@ public final class SimNetwork {
     public void send(String from, String to, Runnable deliver) {
         world.counts.messages++;
         var link = new Link(from, to);
-        if (cut.contains(link) || chance.of(loss)) return;
-        for (int copies = chance.of(doubling) ? 2 : 1; copies > 0; copies--) {
-            long at = world.now() + chance.between(LATENCY_MIN, LATENCY_MAX);
-            if (chance.of(reordering)) at += chance.between(0, 50 * World.MILLI);
+        if (cut.contains(link) || random.chance(loss)) return;
+        for (int copies = random.chance(duplication) ? 2 : 1; copies > 0; copies--) {
+            long at = world.now() + random.between(LATENCY_MIN, LATENCY_MAX);
+            if (random.chance(reordering)) at += random.between(0, 50 * World.MILLI);
             else {
                 at = Math.max(at, lastDelivery.getOrDefault(link, 0L));
                 lastDelivery.put(link, at);
             }
-            world.after(at - world.now(), () -> {
+            world.schedule(at - world.now(), () -> {
                 if (!cut.contains(link)) deliver.run();
             });
         }

@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.NodeId;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.replication.Answer;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.MemberReport;
@@ -25,11 +25,11 @@ public final class SimNode {
      *
      * @param value the value of the requested key at the time of the response, or null if there is no such row or the request was not a read
      * @param epoch the highest epoch that the node had seen when it responded
-     * @param viewEpoch the epoch of the last assignment that the node had adopted
+     * @param assignmentEpoch the epoch of the last assignment that the node had adopted
      */
-    record NodeAnswer(Answer answer, @Nullable Long value, long epoch, long viewEpoch) {
-        NodeAnswer(Answer answer, @Nullable Long value, long epoch) {
-            this(answer, value, epoch, epoch);
+    record NodeResponse(RequestResult result, @Nullable Long value, long epoch, long assignmentEpoch) {
+        NodeResponse(RequestResult result, @Nullable Long value, long epoch) {
+            this(result, value, epoch, epoch);
         }
     }
 
@@ -40,15 +40,15 @@ public final class SimNode {
     private final World world;
     private final ReplicationSettings settings;
     final SimClock clock;
-    final Chance chance;
+    final RandomSource random;
 
     public SimDisk disk;
     private @Nullable SimProcess process;
     private int identities;
     private int starts;
     private final Set<NodeId> identitiesHeld = new HashSet<>();
-    private long forceMax = 5 * World.MILLI;
-    private long applyMax = World.MILLI;
+    private long fsyncTimeMax = 5 * World.MILLI;
+    private long applyTimeMax = World.MILLI;
 
     SimNode(Simulation simulation, SimGroup group, String address, ReplicationSettings settings) {
         this.simulation = simulation;
@@ -57,10 +57,10 @@ public final class SimNode {
         this.address = address;
         this.uri = "http://" + address;
         this.settings = settings;
-        chance = world.chance("node " + address);
+        random = world.randomSource("node " + address);
         clock = new SimClock(world, address);
         disk = new SimDisk(nextId());
-        simulation.network.listen(address, () -> process != null);
+        simulation.network.register(address, () -> process != null);
         start();
     }
 
@@ -76,7 +76,7 @@ public final class SimNode {
         return new MemberImage(uri, disk.node);
     }
 
-    public MemberCore.@Nullable ActiveMembers leading() {
+    public MemberCore.@Nullable InSyncMembers leading() {
         return process == null ? null : process.leading();
     }
 
@@ -108,22 +108,22 @@ public final class SimNode {
         starts++;
         identitiesHeld.add(disk.node);
         clock.boot();
-        if (simulation.bug.forgetsResults()) disk.forgetResults();
-        disk.standing = simulation.bug.onStart(disk.standing);
-        note(1, () -> "starts, log to " + disk.last() + ", applied " + disk.checkpointLsn());
+        if (simulation.bug.forgetsResults()) disk.clearCachedResults();
+        disk.state = simulation.bug.onStart(disk.state);
+        trace(1, () -> "starts, log to " + disk.last() + ", applied " + disk.checkpointLsn());
         var started = new SimProcess(simulation, this, settings);
         process = started;
-        SimDisk.GivenUp givenUp = disk.givenUp();
-        if (givenUp != null) started.handle(new Event.CopyDamaged(givenUp.state(), givenUp.reason()));
-        group.damage.starts(this, started.copy());
+        SimDisk.RebuildMark rebuildMark = disk.rebuildMark();
+        if (rebuildMark != null) started.handle(new Event.CorruptionDetected(rebuildMark.state(), rebuildMark.reason()));
+        group.corruptionChecks.onStart(this, started.dataIntegrity());
     }
 
     void crash() {
         if (process == null) return;
         process.end();
         process = null;
-        disk.crash(chance.between(disk.durable(), disk.last() + 1));
-        note(2, () -> "crashes, log to " + disk.last());
+        disk.crash(random.between(disk.durable(), disk.last() + 1));
+        trace(2, () -> "crashes, log to " + disk.last());
     }
 
     /** Returns a new, unique node id. */
@@ -134,7 +134,7 @@ public final class SimNode {
     /** Replaces the disk with an empty one. The process must be down. */
     void wipe() {
         disk = new SimDisk(simulation.bug.wipeKeepsId() ? disk.node : nextId());
-        note(3, () -> "is wiped");
+        trace(3, () -> "is wiped");
     }
 
     /**
@@ -143,16 +143,16 @@ public final class SimNode {
      * @param older whether it is an older copy of this node's own disk
      */
     void replaceDisk(SimDisk copy, boolean older) {
-        copy.crash(chance.between(copy.durable(), copy.last() + 1));
-        if (older) copy.isCopyOf(disk);
+        copy.crash(random.between(copy.durable(), copy.last() + 1));
+        if (older) copy.markOlderCopyOf(disk);
         disk = copy;
-        note(7, () -> "is on " + (older ? "an older copy of its disk" : "a copy of the disk of " + copy.node) + ", log to " + disk.last());
+        trace(7, () -> "is on " + (older ? "an older copy of its disk" : "a copy of the disk of " + copy.node) + ", log to " + disk.last());
     }
 
     /** Adopts a copied directory, as an operator would: the node gets a new identity and keeps the log and the persistent state. */
     void adoptCopy(NodeId next) {
         disk = disk.copyAs(next);
-        note(8, () -> "adopts the copy as " + next);
+        trace(8, () -> "adopts the copy as " + next);
     }
 
     /** Returns how often a process was started on this machine. */
@@ -172,12 +172,12 @@ public final class SimNode {
 
     /** Returns whether the node has lost committed entries, and so must not become the primary. */
     boolean lacksCommitted() {
-        return disk.lacksWhatItHeld() || disk.isRolledBack() && !group.ghost.hasCommitted(disk);
+        return disk.lacksPreviouslyDurableEntries() || disk.isRolledBack() && !group.oracle.hasCommitted(disk);
     }
 
     /** Returns whether the node's data is free of corruption, including undetected corruption. */
-    boolean isRight() {
-        return disk.isRight() && (process == null || process.rows().isRight());
+    boolean isIntact() {
+        return disk.isIntact() && (process == null || process.rows().isIntact());
     }
 
     boolean isPaused() {
@@ -186,11 +186,11 @@ public final class SimNode {
 
     void pause() {
         running().pause();
-        note(4, () -> "is paused");
+        trace(4, () -> "is paused");
     }
 
     void resume() {
-        note(5, () -> "goes on");
+        trace(5, () -> "goes on");
         running().resume();
     }
 
@@ -199,24 +199,24 @@ public final class SimNode {
     }
 
     void slowDisk(boolean slow) {
-        forceMax = slow ? 1_500 * World.MILLI : 5 * World.MILLI;
-        applyMax = slow ? 100 * World.MILLI : World.MILLI;
+        fsyncTimeMax = slow ? 1_500 * World.MILLI : 5 * World.MILLI;
+        applyTimeMax = slow ? 100 * World.MILLI : World.MILLI;
     }
 
     /** Returns a random duration for the next fsync. */
-    long forceTime() {
-        return chance.between(100_000, forceMax);
+    long fsyncTime() {
+        return random.between(100_000, fsyncTimeMax);
     }
 
     /** Returns a random duration for applying the next entry. */
     long applyTime() {
-        return chance.between(10_000, applyMax);
+        return random.between(10_000, applyTimeMax);
     }
 
     // ---- requests; a node that is down never responds
 
-    void view(GroupView view, Consumer<MemberReport> reply) {
-        if (process != null) process.view(view, reply);
+    void probe(GroupView view, Consumer<MemberReport> reply) {
+        if (process != null) process.probe(view, reply);
     }
 
     void report(Consumer<MemberReport> reply) {
@@ -228,8 +228,8 @@ public final class SimNode {
      *
      * @param request creates the event from the request number; its deadlines are on this node's clock
      */
-    void ask(LongFunction<Event> request, int key, Consumer<NodeAnswer> reply) {
-        if (process != null) process.ask(request, key, reply);
+    void submit(LongFunction<Event> request, int key, Consumer<NodeResponse> reply) {
+        if (process != null) process.submit(request, key, reply);
     }
 
     void receive(MemberImage from, ReplicationMessage message) {
@@ -237,11 +237,11 @@ public final class SimNode {
     }
 
     void handOver() {
-        hear(new Event.HandOver(true));
+        deliver(new Event.HandOver(true));
     }
 
-    void hear(Event event) {
-        if (process != null) process.hear(event);
+    void deliver(Event event) {
+        if (process != null) process.deliver(event);
     }
 
     // ---- for planted bugs, bypassing the state machine
@@ -250,14 +250,14 @@ public final class SimNode {
         running().applyUpTo(lsn);
     }
 
-    public void answer(long request, Answer answer) {
-        running().answer(request, answer);
+    public void respond(long request, RequestResult result) {
+        running().respond(request, result);
     }
 
     /** Truncates the log after {@code keep} and restarts the process. */
-    public void cut(long keep) {
+    public void truncateAndRestart(long keep) {
         disk.truncateFrom(Math.max(keep, disk.checkpointLsn()) + 1);
-        group.checkActive();
+        group.checkInSyncMembers();
         crash();
         start();
     }
@@ -269,7 +269,7 @@ public final class SimNode {
         start();
     }
 
-    void note(long what, Supplier<String> text) {
-        world.trace(what * 31 + address.hashCode(), () -> address + " " + text.get());
+    void trace(long code, Supplier<String> text) {
+        world.trace(code * 31 + address.hashCode(), () -> address + " " + text.get());
     }
 }

@@ -5,7 +5,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.replication.Answer;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Event;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -15,25 +15,25 @@ import org.jspecify.annotations.Nullable;
 final class SimRead {
 
     /** The time after which an unresponsive node, or the metadata, counts as unavailable. */
-    static final Duration DETECTION = Duration.ofMillis(1_500);
+    static final Duration FAILURE_DETECTION_TIME = Duration.ofMillis(1_500);
 
-    private static final long ATTEMPT_MAX = 700 * World.MILLI;
+    private static final long ATTEMPT_TIMEOUT = 700 * World.MILLI;
 
     /**
      * The result that a client receives.
      *
      * @param unconfirmed why the read could not be confirmed as current, or empty if it was confirmed
      */
-    record Told(SimNode.NodeAnswer answer, String unconfirmed) {}
+    record Result(SimNode.NodeResponse response, String unconfirmed) {}
 
     private final SimCoordinator coordinator;
     private final Simulation simulation;
     private final ShardGroupId group;
     private final int key;
     private final long deadline;
-    private final Consumer<Told> reply;
+    private final Consumer<Result> reply;
     private ReadAttempts attempts;
-    private @Nullable MemberImage asked;
+    private @Nullable MemberImage target;
     private int attempt;
     private boolean done;
 
@@ -42,7 +42,7 @@ final class SimRead {
      *
      * @param deadline on the coordinator's clock
      */
-    SimRead(SimCoordinator coordinator, Simulation simulation, ShardGroupId group, int key, ReadAttempts first, long deadline, Consumer<Told> reply) {
+    SimRead(SimCoordinator coordinator, Simulation simulation, ShardGroupId group, int key, ReadAttempts first, long deadline, Consumer<Result> reply) {
         this.coordinator = coordinator;
         this.simulation = simulation;
         this.group = group;
@@ -52,64 +52,64 @@ final class SimRead {
         attempts = first;
     }
 
-    void go() {
+    void tryNext() {
         if (done) return;
         if (coordinator.nanos() - deadline >= 0) {
-            finish(new Told(new SimNode.NodeAnswer(new Answer.Unknown("deadline"), null, 0), ""));
+            finish(new Result(new SimNode.NodeResponse(new RequestResult.Unknown("deadline"), null, 0), ""));
             return;
         }
         switch (attempts.next(coordinator.group(group), _ -> false, coordinator.whyNoPromotion())) {
-            case ReadAttempts.Next.Ask(var member, Epoch epoch) ->
-                ask(member, epoch, attempts.need() == ReadAttempts.Need.STRONG ? Event.Consistency.STRONG : Event.Consistency.DEFAULT, "");
-            case ReadAttempts.Next.AskUnconfirmed(var member, Epoch epoch, String reason) -> {
-                simulation.waitsForNoPromotion(coordinator);
-                ask(member, epoch, Event.Consistency.UNCONFIRMED, reason);
+            case ReadAttempts.Next.Read(var member, Epoch epoch) ->
+                send(member, epoch, attempts.requirement() == ReadAttempts.Requirement.STRONG ? Event.Consistency.STRONG : Event.Consistency.DEFAULT, "");
+            case ReadAttempts.Next.ReadUnconfirmed(var member, Epoch epoch, String reason) -> {
+                simulation.checkUnconfirmedReadAllowed(coordinator);
+                send(member, epoch, Event.Consistency.UNCONFIRMED, reason);
             }
-            case ReadAttempts.Next.Wait() -> pause();
+            case ReadAttempts.Next.Wait() -> retryAfterBackoff();
         }
     }
 
-    private void ask(MemberImage member, Epoch epoch, Event.Consistency consistency, String reason) {
+    private void send(MemberImage member, Epoch epoch, Event.Consistency consistency, String reason) {
         int number = ++attempt;
-        asked = member;
-        if (simulation.network.refuses(coordinator.address, member.uri().substring("http://".length()))) {
+        target = member;
+        if (simulation.network.isConnectionRefused(coordinator.address, member.uri().substring("http://".length()))) {
             coordinator.suspect(group, member.uri());
-            failed(number);
+            onFailure(number);
             return;
         }
-        long left = Math.min(deadline - coordinator.nanos(), ATTEMPT_MAX);
-        simulation.toNode(coordinator.address, member.uri(), node -> node.ask(
-                request -> new Event.Read(request, new Fence(group, epoch), consistency, node.nanos() + left),
+        long timeout = Math.min(deadline - coordinator.nanos(), ATTEMPT_TIMEOUT);
+        simulation.sendToNode(coordinator.address, member.uri(), node -> node.submit(
+                request -> new Event.Read(request, new Fence(group, epoch), consistency, node.nanos() + timeout),
                 key,
-                answer -> simulation.network.send(node.address, coordinator.address, () -> coordinator.whenUp(() -> answered(number, new Told(answer, reason))))));
-        coordinator.later(left, () -> failed(number));
+                response -> simulation.network.send(node.address, coordinator.address, () -> coordinator.whenUp(() -> onResponse(number, new Result(response, reason))))));
+        coordinator.schedule(timeout, () -> onFailure(number));
     }
 
-    private void answered(int number, Told told) {
+    private void onResponse(int number, Result result) {
         if (done || number != attempt) return; // the response belongs to an abandoned attempt
-        if (!(told.answer.answer() instanceof Answer.Readable)) {
-            failed(number);
+        if (!(result.response.result() instanceof RequestResult.Readable)) {
+            onFailure(number);
             return;
         }
-        if (!told.unconfirmed.isEmpty()) simulation.world.counts.unconfirmedReads++;
-        finish(new Told(told.answer, simulation.bug.toldUnconfirmed(told.unconfirmed)));
+        if (!result.unconfirmed.isEmpty()) simulation.world.counts.unconfirmedReads++;
+        finish(new Result(result.response, simulation.bug.reportedUnconfirmedReason(result.unconfirmed)));
     }
 
     /** Handles a failed attempt. The coordinator refreshes its image before the retry, because the primary may have changed. */
-    private void failed(int number) {
+    private void onFailure(int number) {
         if (done || number != attempt) return;
-        attempts = attempts.after(asked);
+        attempts = attempts.afterFailure(target);
         attempt++;
         coordinator.confirmImage();
-        pause();
+        retryAfterBackoff();
     }
 
-    private void pause() {
-        coordinator.later(coordinator.moment(), this::go);
+    private void retryAfterBackoff() {
+        coordinator.schedule(coordinator.backoff(), this::tryNext);
     }
 
-    private void finish(Told told) {
+    private void finish(Result result) {
         done = true;
-        reply.accept(told);
+        reply.accept(result);
     }
 }

@@ -2,8 +2,8 @@ package io.lynse.tests.simulation;
 
 import io.lynse.model.Lsn;
 import io.lynse.shard.replication.Checksum;
-import io.lynse.shard.replication.MemberLog.Remembered;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.MemberLog.CachedWrite;
+import io.lynse.shard.replication.RequestKey;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -14,26 +14,26 @@ final class SimRows {
     /**
      * A corrupt value.
      *
-     * @param evident whether the row's own checksum detects the corruption
+     * @param detectable whether the row's own checksum detects the corruption
      */
-    private record Wrong(long value, boolean evident) {}
+    private record CorruptValue(long value, boolean detectable) {}
 
     /**
      * The checksum of all rows.
      *
      * @param value the sum of the rows' hashes
      */
-    record Sum(long value) implements Checksum {}
+    record RowsChecksum(long value) implements Checksum {}
 
     private final TreeMap<Integer, Long> values = new TreeMap<>();
-    private final TreeMap<Integer, Wrong> wrong = new TreeMap<>(); // the corrupt values of rows, until they are overwritten
-    private final LinkedHashMap<WriteId, Remembered> results = new LinkedHashMap<>();
+    private final TreeMap<Integer, CorruptValue> corruptRows = new TreeMap<>(); // the corrupt values of rows, until they are overwritten
+    private final LinkedHashMap<RequestKey, CachedWrite> results = new LinkedHashMap<>();
 
     /** Applies an entry. Its condition is evaluated only against the applied state. An entry whose write id was already applied changes nothing. */
     SimEntry.Done apply(long lsn, SimEntry entry) {
         if (entry.isChecksum()) return new SimEntry.Done(true);
-        Remembered before = results.get(entry.writeId());
-        if (before != null) return (SimEntry.Done) before.outcome();
+        CachedWrite cached = results.get(entry.writeId());
+        if (cached != null) return (SimEntry.Done) cached.outcome();
         SimEntry.Change change = entry.change();
         boolean exists = values.containsKey(change.key());
         boolean done = switch (change.kind()) {
@@ -42,11 +42,11 @@ final class SimRows {
             case DELETE -> exists;
             case CHECKSUM -> throw new IllegalArgumentException("a checksum entry changes nothing");
         };
-        if (done) wrong.remove(change.key());
+        if (done) corruptRows.remove(change.key());
         if (done && change.kind() == SimEntry.Kind.DELETE) values.remove(change.key());
         else if (done) values.put(change.key(), change.value());
         var outcome = new SimEntry.Done(done);
-        results.put(entry.writeId(), new Remembered(new Lsn(lsn), outcome));
+        results.put(entry.writeId(), new CachedWrite(new Lsn(lsn), outcome));
         return outcome;
     }
 
@@ -55,7 +55,7 @@ final class SimRows {
         return values.get(key);
     }
 
-    LinkedHashMap<WriteId, Remembered> results() {
+    LinkedHashMap<RequestKey, CachedWrite> results() {
         return results;
     }
 
@@ -66,7 +66,7 @@ final class SimRows {
     SimRows copy() {
         var copy = new SimRows();
         copy.values.putAll(values);
-        copy.wrong.putAll(wrong);
+        copy.corruptRows.putAll(corruptRows);
         copy.results.putAll(results);
         return copy;
     }
@@ -80,41 +80,41 @@ final class SimRows {
     /**
      * Corrupts a row.
      *
-     * @param instead the corrupt value, which no client wrote
+     * @param corruptValue the corrupt value, which no client wrote
      */
-    void alter(int key, long instead, boolean evident) {
-        wrong.put(key, new Wrong(instead, evident));
+    void corrupt(int key, long corruptValue, boolean detectable) {
+        corruptRows.put(key, new CorruptValue(corruptValue, detectable));
     }
 
-    boolean isWrong(int key) {
-        return wrong.containsKey(key);
+    boolean isCorrupt(int key) {
+        return corruptRows.containsKey(key);
     }
 
-    boolean isEvident(int key) {
-        Wrong here = wrong.get(key);
-        return here != null && here.evident;
+    boolean isDetectablyCorrupt(int key) {
+        CorruptValue corruption = corruptRows.get(key);
+        return corruption != null && corruption.detectable;
     }
 
-    boolean isRight() {
-        return wrong.isEmpty();
+    boolean isIntact() {
+        return corruptRows.isEmpty();
     }
 
     /** Returns whether a scrub would detect corruption. */
-    boolean showsDamage() {
-        return wrong.values().stream().anyMatch(Wrong::evident);
+    boolean hasDetectableCorruption() {
+        return corruptRows.values().stream().anyMatch(CorruptValue::detectable);
     }
 
-    boolean sameDamage(SimRows other) {
-        return wrong.equals(other.wrong);
+    boolean sameCorruption(SimRows other) {
+        return corruptRows.equals(other.corruptRows);
     }
 
-    Sum sum() {
-        long sum = 0;
+    RowsChecksum checksum() {
+        long checksum = 0;
         for (var row : values.entrySet()) {
-            Wrong here = wrong.get(row.getKey());
-            sum += hash(row.getKey(), here == null ? row.getValue() : here.value);
+            CorruptValue corruption = corruptRows.get(row.getKey());
+            checksum += hash(row.getKey(), corruption == null ? row.getValue() : corruption.value);
         }
-        return new Sum(sum);
+        return new RowsChecksum(checksum);
     }
 
     private static long hash(long key, long value) {
@@ -126,6 +126,6 @@ final class SimRows {
 
     @Override
     public String toString() {
-        return values + (wrong.isEmpty() ? "" : " but " + wrong);
+        return values + (corruptRows.isEmpty() ? "" : " but " + corruptRows);
     }
 }

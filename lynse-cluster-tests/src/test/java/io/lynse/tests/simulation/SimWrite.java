@@ -6,25 +6,25 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.Epoch;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.replication.Answer;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Event;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /** One write to one group through a coordinator. It retries until the group responds or the deadline passes. */
 final class SimWrite {
 
-    private static final long ATTEMPT_MAX = 1_200 * World.MILLI;
+    private static final long ATTEMPT_TIMEOUT = 1_200 * World.MILLI;
 
     private final SimCoordinator coordinator;
     private final Simulation simulation;
     private final ShardGroupId group;
-    private final WriteId id;
+    private final RequestKey id;
     private final SimEntry.Change change;
     private final int frames;
     private final long deadline;
-    private final Consumer<Answer> reply;
+    private final Consumer<RequestResult> reply;
     private WriteAttempts attempts = WriteAttempts.FIRST;
     private int attempt;
     private boolean done;
@@ -35,7 +35,7 @@ final class SimWrite {
      * @param deadline on the coordinator's clock
      */
     SimWrite(
-            SimCoordinator coordinator, Simulation simulation, ShardGroupId group, WriteId id, SimEntry.Change change, int frames, long deadline, Consumer<Answer> reply) {
+            SimCoordinator coordinator, Simulation simulation, ShardGroupId group, RequestKey id, SimEntry.Change change, int frames, long deadline, Consumer<RequestResult> reply) {
         this.coordinator = coordinator;
         this.simulation = simulation;
         this.group = group;
@@ -46,70 +46,70 @@ final class SimWrite {
         this.reply = reply;
     }
 
-    void go() {
+    void tryNext() {
         if (done) return;
         if (coordinator.nanos() - deadline >= 0) {
-            LynseError error = attempts.atDeadline(group.value());
-            finish(error instanceof LynseError.OutcomeUnknown ? new Answer.Unknown("deadline") : new Answer.Refused(error));
+            LynseError error = attempts.deadlineError(group.value());
+            finish(error instanceof LynseError.OutcomeUnknown ? new RequestResult.Unknown("deadline") : new RequestResult.Rejected(error));
             return;
         }
         switch (attempts.next(coordinator.group(group))) {
-            case WriteAttempts.Next.Wait() -> pause();
+            case WriteAttempts.Next.Wait() -> retryAfterBackoff();
             case WriteAttempts.Next.Send(MemberImage primary, Epoch epoch) -> send(primary, epoch);
         }
     }
 
     private void send(MemberImage primary, Epoch epoch) {
         int number = ++attempt;
-        if (simulation.network.refuses(coordinator.address, primary.uri().substring("http://".length()))) {
+        if (simulation.network.isConnectionRefused(coordinator.address, primary.uri().substring("http://".length()))) {
             coordinator.suspect(group, primary.uri());
-            attempts = attempts.notConnected(new LynseError.Unavailable("connection refused", Duration.ofSeconds(1)));
-            pause();
+            attempts = attempts.onConnectFailed(new LynseError.Unavailable("connection refused", Duration.ofSeconds(1)));
+            retryAfterBackoff();
             return;
         }
-        long left = Math.min(deadline - coordinator.nanos(), ATTEMPT_MAX);
-        simulation.toNode(coordinator.address, primary.uri(), node -> node.ask(
-                request -> new Event.Write(request, new Fence(group, epoch), simulation.bug.retried(id, number), change, frames, node.nanos() + left),
+        long timeout = Math.min(deadline - coordinator.nanos(), ATTEMPT_TIMEOUT);
+        simulation.sendToNode(coordinator.address, primary.uri(), node -> node.submit(
+                request -> new Event.Write(request, new Fence(group, epoch), simulation.bug.writeIdForAttempt(id, number), change, frames, node.nanos() + timeout),
                 change.key(),
-                answer -> simulation.network.send(node.address, coordinator.address, () -> coordinator.whenUp(() -> answered(number, answer.answer(), epoch)))));
-        coordinator.later(left, () -> {
+                response -> simulation.network.send(node.address, coordinator.address, () -> coordinator.whenUp(() -> onResponse(number, response.result(), epoch)))));
+        coordinator.schedule(timeout, () -> {
             if (done || number != attempt) return;
-            attempts = simulation.bug.unanswered(attempts);
+            attempts = simulation.bug.afterNoResponse(attempts);
             attempt++;
-            go();
+            tryNext();
         });
     }
 
-    private void answered(int number, Answer answer, Epoch epoch) {
+    private void onResponse(int number, RequestResult response, Epoch epoch) {
         if (done) return;
-        switch (answer) {
+        switch (response) {
             // All attempts share the write id, so a success from any of them is final.
-            case Answer.Written written -> finish(written);
-            case Answer.Refused(var error) when number == attempt -> {
-                switch (attempts.refused(error, epoch)) {
-                    case WriteAttempts.Verdict.Again(var next) -> {
+            case RequestResult.Written written -> finish(written);
+            case RequestResult.Rejected(var error) when number == attempt -> {
+                switch (attempts.onRejected(error, epoch)) {
+                    case WriteAttempts.Verdict.Retry(var next) -> {
                         attempts = next;
                         attempt++;
-                        pause();
+                        retryAfterBackoff();
                     }
-                    case WriteAttempts.Verdict.Failed(var failed) -> finish(new Answer.Refused(failed));
+                    case WriteAttempts.Verdict.Failed(var failed) -> finish(new RequestResult.Rejected(failed));
                 }
             }
-            case Answer.Unknown _ when number == attempt -> {
-                attempts = simulation.bug.unanswered(attempts);
+            case RequestResult.Unknown _ when number == attempt -> {
+                attempts = simulation.bug.afterNoResponse(attempts);
                 attempt++;
-                pause();
+                retryAfterBackoff();
             }
             default -> {} // the response belongs to an abandoned attempt
         }
     }
 
-    private void pause() {
-        coordinator.later(coordinator.moment(), this::go);
+    private void retryAfterBackoff() {
+        coordinator.schedule(coordinator.backoff(), this::tryNext);
     }
 
-    private void finish(Answer answer) {
+    private void finish(RequestResult response) {
         done = true;
-        reply.accept(answer);
+        reply.accept(response);
     }
 }

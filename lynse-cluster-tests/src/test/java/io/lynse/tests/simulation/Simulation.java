@@ -28,45 +28,45 @@ public final class Simulation {
      */
     record Outcome(long hash, World.Counts counts, int acknowledged) {}
 
-    private static final long HOSTILE = 30 * World.SECOND;
-    private static final long PEACE = 20 * World.SECOND;
-    private static final long REPLACED_DEAD = 1_200 * World.MILLI;
-    private static final long REPLACED_SILENT = 3 * World.SECOND;
+    private static final long FAULT_PERIOD = 30 * World.SECOND;
+    private static final long RECOVERY_PERIOD = 20 * World.SECOND;
+    private static final long CRASH_FAILOVER_MAX = 1_200 * World.MILLI;
+    private static final long HANG_FAILOVER_MAX = 3 * World.SECOND;
 
     final World world;
     final SimNetwork network;
     final SimMetadata metadata;
-    final CorruptionFaults damage;
+    final CorruptionFaults corruption;
     final PlantedBug bug;
-    final double trims;
+    final double trimProbability;
     final Durability durability;
 
     final List<SimGroup> groups = new ArrayList<>();
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
     private final List<SimCoordinator> coordinators = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
-    private final Faults faults;
-    private final Chance crashes;
-    private final Chance ends;
-    private double crashAmid;
+    private final FaultScheduler faults;
+    private final RandomSource crashRandom;
+    private final RandomSource finalCheckRandom;
+    private double crashBetweenEffectsProbability;
 
     /**
      * The configuration of a simulated cluster.
      *
      * @param otherSize the size of the second group, or 0 if there is none
      */
-    private record Shape(Durability durability, int size, int otherSize, double trims, int applyLagMax) {
+    private record Shape(Durability durability, int size, int otherSize, double trimProbability, int applyLagMax) {
 
-        static Shape random(Chance chance) {
-            boolean mirrors = !chance.of(0.08);
-            int minActive = mirrors && chance.of(0.15) ? 2 : 1;
-            int size = 2 + chance.below(2);
-            int other = chance.of(0.3) ? 1 : 5 - size;
-            double trims = chance.of(0.5) ? 0.5 : 0;
-            int applyLagMax = chance.of(0.3) ? 3 : 1_000;
-            boolean two = chance.of(0.4);
-            var durability = new Durability(mirrors, two ? Math.min(minActive, other) : minActive);
-            return new Shape(durability, size, two ? other : 0, trims, applyLagMax);
+        static Shape random(RandomSource random) {
+            boolean mirrors = !random.chance(0.08);
+            int minActive = mirrors && random.chance(0.15) ? 2 : 1;
+            int size = 2 + random.below(2);
+            int other = random.chance(0.3) ? 1 : 5 - size;
+            double trimProbability = random.chance(0.5) ? 0.5 : 0;
+            int applyLagMax = random.chance(0.3) ? 3 : 1_000;
+            boolean twoGroups = random.chance(0.4);
+            var durability = new Durability(mirrors, twoGroups ? Math.min(minActive, other) : minActive);
+            return new Shape(durability, size, twoGroups ? other : 0, trimProbability, applyLagMax);
         }
     }
 
@@ -76,29 +76,29 @@ public final class Simulation {
         return new Simulation(1, PlantedBug.NONE, Boolean.getBoolean("lynse.trace"), _ -> shape);
     }
 
-    private Simulation(long seed, PlantedBug bug, boolean prints, Function<Chance, Shape> shapes) {
-        world = new World(seed, prints);
+    private Simulation(long seed, PlantedBug bug, boolean printTrace, Function<RandomSource, Shape> shapes) {
+        world = new World(seed, printTrace);
         this.bug = bug;
         network = new SimNetwork(world);
-        crashes = world.chance("crashes amid effects");
-        ends = world.chance("end");
-        Chance chance = world.chance("simulation");
-        Shape shape = shapes.apply(chance);
-        trims = shape.trims();
+        crashRandom = world.randomSource("crashes amid effects");
+        finalCheckRandom = world.randomSource("end");
+        RandomSource random = world.randomSource("simulation");
+        Shape shape = shapes.apply(random);
+        trimProbability = shape.trimProbability();
         durability = shape.durability();
         groups.add(new SimGroup(this, new ShardGroupId("sg0"), 'n', shape.size()));
         if (shape.otherSize() > 0) groups.add(new SimGroup(this, new ShardGroupId("sg1"), 'm', shape.otherSize()));
-        metadata = new SimMetadata(world, bug, ClusterImage.initial("simulated", 8, durability, groups.stream().map(SimGroup::initial).toList()), this::checkActive, this::forces);
+        metadata = new SimMetadata(world, bug, ClusterImage.initial("simulated", 8, durability, groups.stream().map(SimGroup::initial).toList()), this::checkInSyncMembers, this::onForcedPromotion);
         for (SimGroup group : groups) {
             group.start(settings(shape.applyLagMax()));
             for (SimNode node : group.nodes) nodes.put(node.uri, node);
         }
-        int many = 2 + chance.below(2);
-        for (int i = 0; i < many; i++) coordinators.add(new SimCoordinator(this, "c" + (i + 1)));
-        int keys = 3 + chance.below(10);
+        int coordinatorCount = 2 + random.below(2);
+        for (int i = 0; i < coordinatorCount; i++) coordinators.add(new SimCoordinator(this, "c" + (i + 1)));
+        int keys = 3 + random.below(10);
         for (int i = 0; i < 5; i++) clients.add(new SimClient(this, i + 1, keys));
-        faults = new Faults(this, List.copyOf(nodes.values()), coordinators);
-        damage = new CorruptionFaults(this, List.copyOf(nodes.values()));
+        faults = new FaultScheduler(this, List.copyOf(nodes.values()), coordinators);
+        corruption = new CorruptionFaults(this, List.copyOf(nodes.values()));
     }
 
     private ReplicationSettings settings(int applyLagMax) {
@@ -116,28 +116,28 @@ public final class Simulation {
      *
      * @throws Violation if an invariant is violated
      */
-    public static Outcome run(long seed, PlantedBug bug, boolean prints) {
-        var simulation = new Simulation(seed, bug, prints, Shape::random);
+    public static Outcome run(long seed, PlantedBug bug, boolean printTrace) {
+        var simulation = new Simulation(seed, bug, printTrace, Shape::random);
         simulation.run();
-        return new Outcome(simulation.world.hash(), simulation.world.counts, simulation.groups.stream().mapToInt(group -> group.ghost.acknowledgedCount()).sum());
+        return new Outcome(simulation.world.hash(), simulation.world.counts, simulation.groups.stream().mapToInt(group -> group.oracle.acknowledgedCount()).sum());
     }
 
     private void run() {
-        faults.begin();
-        damage.begin();
-        watchLeader();
-        world.runUntil(HOSTILE);
-        faults.end();
-        damage.end();
-        heal().forEach(this::replacesWhoIsGone);
+        faults.start();
+        corruption.start();
+        checkLeaderPeriodically();
+        world.runUntil(FAULT_PERIOD);
+        faults.stop();
+        corruption.stop();
+        heal().forEach(this::checkFailover);
     }
 
     /** Runs without faults, stops the clients and checks the final state. Returns the groups that need no operator. */
     List<SimGroup> heal() {
-        runFor(PEACE);
+        runFor(RECOVERY_PERIOD);
         stopClients();
         runFor(10 * World.SECOND);
-        return groups.stream().filter(this::isHealed).toList();
+        return groups.stream().filter(this::checkRecovered).toList();
     }
 
     void runFor(long nanos) {
@@ -148,38 +148,38 @@ public final class Simulation {
         clients.forEach(SimClient::stop);
     }
 
-    private boolean isHealed(SimGroup group) {
+    private boolean checkRecovered(SimGroup group) {
         // Wait for this group alone, because a checksum entry can be in flight at any time and another group may never become idle.
         for (int i = 0; i < 20 && !group.allApplied(); i++) world.runUntil(world.now() + 50 * World.MILLI);
-        return group.isHealed();
+        return group.checkRecovered();
     }
 
     /** Checks that the primary of a healthy cluster is replaced quickly after it crashes or hangs. */
-    private void replacesWhoIsGone(SimGroup group) {
+    private void checkFailover(SimGroup group) {
         ShardGroupImage before = group.image();
         network.healAll();
         world.runUntil(world.now() + 3 * World.SECOND);
         if (!group.image().epoch().equals(before.epoch())) throw new Violation("a healthy primary is not replaced", before + " became " + group.image());
         SimNode primary = group.primary();
         if (group.nodes.size() == 1) {
-            goesOnAlone(group, primary);
+            checkSoleMemberRestart(group, primary);
             return;
         }
         if (before.activeMembers().size() < 2) return;
-        boolean dies = ends.of(0.7);
+        boolean dies = finalCheckRandom.chance(0.7);
         world.trace(50, () -> "calm is over: " + primary.address + (dies ? " dies" : " hangs") + ", leader " + (leader() == null ? "none" : leader().address));
         if (dies) primary.crash();
         else primary.pause();
-        world.runUntil(world.now() + (dies ? REPLACED_DEAD : REPLACED_SILENT));
+        world.runUntil(world.now() + (dies ? CRASH_FAILOVER_MAX : HANG_FAILOVER_MAX));
         if (group.image().epoch().equals(before.epoch())) throw new Violation(dies ? "a dead primary is replaced immediately" : "an unresponsive primary is replaced", before.toString());
     }
 
     /** Checks that the only member of a group is promoted quickly after a restart, in the next epoch and with all its data. */
-    private void goesOnAlone(SimGroup group, SimNode only) {
+    private void checkSoleMemberRestart(SimGroup group, SimNode only) {
         ShardGroupImage before = group.image();
         only.crash();
         only.start();
-        world.runUntil(world.now() + REPLACED_SILENT);
+        world.runUntil(world.now() + HANG_FAILOVER_MAX);
         if (!group.image().epoch().equals(before.epoch().next()) || only.leading() == null) {
             throw new Violation("a restarted sole member is promoted again", before + " became " + group.image());
         }
@@ -189,24 +189,24 @@ public final class Simulation {
 
     /** Returns the coordinator that holds the lease by its own clock, or null. There is at most one (rule 14 in docs/internals/replication-model.md), apart from a coordinator whose clock was suspended. */
     @Nullable SimCoordinator leader() {
-        List<SimCoordinator> leading = coordinators.stream().filter(coordinator -> coordinator.leads().isPresent()).toList();
-        List<SimCoordinator> sound = leading.stream().filter(coordinator -> !coordinator.clockStoodStill()).toList();
-        if (sound.size() > 1) throw new Violation("at most one coordinator is the leader", sound.stream().map(coordinator -> coordinator.address).toList().toString());
-        return sound.isEmpty() ? null : sound.getFirst();
+        List<SimCoordinator> leading = coordinators.stream().filter(coordinator -> coordinator.leaderEpoch().isPresent()).toList();
+        List<SimCoordinator> withReliableClock = leading.stream().filter(coordinator -> !coordinator.clockWasSuspended()).toList();
+        if (withReliableClock.size() > 1) throw new Violation("at most one coordinator is the leader", withReliableClock.stream().map(coordinator -> coordinator.address).toList().toString());
+        return withReliableClock.isEmpty() ? null : withReliableClock.getFirst();
     }
 
-    private void watchLeader() {
+    private void checkLeaderPeriodically() {
         leader();
-        world.after(20 * World.MILLI, this::watchLeader);
+        world.schedule(20 * World.MILLI, this::checkLeaderPeriodically);
     }
 
-    private void forces(MetadataRecord.PrimaryPromoted promoted) {
-        world.counts.forced++;
-        group(promoted.group()).ghost.forces(promoted.epoch());
+    private void onForcedPromotion(MetadataRecord.PrimaryPromoted promoted) {
+        world.counts.forcedPromotions++;
+        group(promoted.group()).oracle.onForcedPromotion(promoted.epoch());
     }
 
-    private void checkActive() {
-        groups.forEach(SimGroup::checkActive);
+    private void checkInSyncMembers() {
+        groups.forEach(SimGroup::checkInSyncMembers);
     }
 
     SimGroup group(ShardGroupId id) {
@@ -218,7 +218,7 @@ public final class Simulation {
         return nodes.get(member.uri());
     }
 
-    void toNode(String from, String uri, Consumer<SimNode> deliver) {
+    void sendToNode(String from, String uri, Consumer<SimNode> deliver) {
         SimNode node = nodes.get(uri);
         if (node != null) network.send(from, node.address, () -> deliver.accept(node));
     }
@@ -227,15 +227,15 @@ public final class Simulation {
         return coordinators.stream().map(coordinator -> coordinator.address).toList();
     }
 
-    void toCoordinator(String from, String to, Consumer<SimCoordinator> deliver) {
+    void sendToCoordinator(String from, String to, Consumer<SimCoordinator> deliver) {
         for (SimCoordinator coordinator : coordinators) {
             if (coordinator.address.equals(to)) network.send(from, to, () -> coordinator.whenUp(() -> deliver.accept(coordinator)));
         }
     }
 
-    void toMetadata(String from, Command command, Consumer<SimMetadata.Reply> reply) {
+    void sendToMetadata(String from, Command command, Consumer<SimMetadata.Reply> reply) {
         if (network.isCut(from, "metadata") || network.isCut("metadata", from)) {
-            world.after(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
+            world.schedule(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
             return;
         }
         metadata.propose(command, reply);
@@ -243,16 +243,16 @@ public final class Simulation {
 
     /** Reads the metadata linearizably. */
     void readMetadata(String from, Consumer<SimMetadata.Reply> reply) {
-        if (network.isCut(from, "metadata") || network.isCut("metadata", from)) world.after(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
+        if (network.isCut(from, "metadata") || network.isCut("metadata", from)) world.schedule(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
         else metadata.read(reply);
     }
 
     /** Checks that a coordinator may fall back to an unconfirmed read: it must have lost contact with the metadata for long enough. */
-    void waitsForNoPromotion(SimCoordinator coordinator) {
-        long silence = world.now() - coordinator.heardAt();
+    void checkUnconfirmedReadAllowed(SimCoordinator coordinator) {
+        long sinceContact = world.now() - coordinator.lastMetadataContact();
         // The coordinator's clock may run 5% fast.
-        if (silence < SimRead.DETECTION.toNanos() * 9 / 10) {
-            throw new Violation("no unconfirmed read while a failover is possible", coordinator.address + " last reached the metadata " + silence / World.MILLI + " ms ago");
+        if (sinceContact < SimRead.FAILURE_DETECTION_TIME.toNanos() * 9 / 10) {
+            throw new Violation("no unconfirmed read while a failover is possible", coordinator.address + " last reached the metadata " + sinceContact / World.MILLI + " ms ago");
         }
     }
 
@@ -262,30 +262,30 @@ public final class Simulation {
      * @param command the command to propose, or null for a read
      */
     void metadata(SimNode node, @Nullable Command command, Consumer<Event> reply) {
-        Consumer<SimMetadata.Reply> event = answer -> reply.accept(switch (answer) {
-            case SimMetadata.Reply.Answered(_, ClusterImage after) -> new Event.GroupRead(after.group(node.group.id));
-            case SimMetadata.Reply.Refused(), SimMetadata.Reply.Unknown() -> new Event.GroupUnknown();
+        Consumer<SimMetadata.Reply> event = response -> reply.accept(switch (response) {
+            case SimMetadata.Reply.Decided(_, ClusterImage after) -> new Event.GroupRead(after.group(node.group.id));
+            case SimMetadata.Reply.NoQuorum(), SimMetadata.Reply.Unknown() -> new Event.GroupUnknown();
         });
-        if (command != null) toMetadata(node.address, command, event);
+        if (command != null) sendToMetadata(node.address, command, event);
         else readMetadata(node.address, event);
     }
 
     /**
      * Returns a random running coordinator, or null if there is none.
      *
-     * @param chance the calling client's random stream
+     * @param random the calling client's random stream
      */
-    @Nullable SimCoordinator anyCoordinator(Chance chance) {
+    @Nullable SimCoordinator anyCoordinator(RandomSource random) {
         List<SimCoordinator> running = coordinators.stream().filter(SimCoordinator::isUp).toList();
-        return running.isEmpty() ? null : running.get(chance.below(running.size()));
+        return running.isEmpty() ? null : running.get(random.below(running.size()));
     }
 
-    void setCrashAmid(double probability) {
-        crashAmid = probability;
+    void setCrashBetweenEffectsProbability(double probability) {
+        crashBetweenEffectsProbability = probability;
     }
 
-    boolean crashesAmid() {
-        return crashes.of(crashAmid);
+    boolean crashesBetweenEffects() {
+        return crashRandom.chance(crashBetweenEffectsProbability);
     }
 
     void restartLater(SimNode node) {

@@ -13,29 +13,29 @@ import org.junit.jupiter.api.Test;
 /** Checks that no seed violates an invariant. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}. {@code -Dlynse.trace=true} prints the trace. */
 class SimulationPropertyTest {
 
-    private static final long FIRST = Long.getLong("lynse.seed", 1);
+    private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
     private static final int SEEDS = Integer.getInteger("lynse.seeds", 100);
     private static final boolean TRACE = Boolean.getBoolean("lynse.trace");
 
     private sealed interface Run {
         record Passed(World.Counts counts) implements Run {}
 
-        record Failed(long seed, RuntimeException why) implements Run {}
+        record Failed(long seed, RuntimeException cause) implements Run {}
     }
 
     @Test
-    void noRuleIsBroken() {
-        LongStream seeds = LongStream.range(FIRST, FIRST + SEEDS);
+    void noInvariantIsViolated() {
+        LongStream seeds = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
         List<Run> runs = (TRACE ? seeds : seeds.parallel()).mapToObj(SimulationPropertyTest::run).toList();
         var passed = new ArrayList<World.Counts>();
         int failed = 0;
         for (Run run : runs) {
             switch (run) {
                 case Run.Passed(var counts) -> passed.add(counts);
-                case Run.Failed(long seed, var why) -> {
+                case Run.Failed(long seed, var cause) -> {
                     failed++;
-                    System.out.println("seed " + seed + ": " + (why instanceof Violation ? why.getMessage() : why.toString()));
-                    if (!(why instanceof Violation)) why.printStackTrace(System.out);
+                    System.out.println("seed " + seed + ": " + (cause instanceof Violation ? cause.getMessage() : cause.toString()));
+                    if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
                 }
             }
         }
@@ -45,22 +45,22 @@ class SimulationPropertyTest {
         print("faults", passed, counts -> counts.faults);
         print("promotions", passed, counts -> counts.promotions);
         print("switchovers among them", passed, counts -> counts.switchovers);
-        print("forced promotions among them", passed, counts -> counts.forced);
-        print("writes lost by forced promotions", passed, counts -> counts.lostByForce);
-        print("reads from a lost history branch", passed, counts -> counts.readsOfLost);
+        print("forced promotions among them", passed, counts -> counts.forcedPromotions);
+        print("writes lost by forced promotions", passed, counts -> counts.writesLostByForcedPromotion);
+        print("reads from a lost history branch", passed, counts -> counts.lostBranchReads);
         print("writes over several groups", passed, counts -> counts.writesOverGroups);
         print("partial writes among them", passed, counts -> counts.partialWrites);
         print("disks replaced by copies", passed, counts -> counts.copiedDisks);
         print("primaries restored from an old disk", passed, counts -> counts.restoredPrimaries);
-        print("leases released for lack of connectivity", passed, counts -> counts.leasesGivenUp);
+        print("leases released for lack of connectivity", passed, counts -> counts.leasesReleased);
         print("stale reads at a deposed primary", passed, counts -> counts.staleReads);
         print("reads marked as unconfirmed", passed, counts -> counts.unconfirmedReads);
         print("stale reads among them", passed, counts -> counts.staleUnconfirmedReads);
-        print("injected corruptions", passed, counts -> counts.damages);
-        print("reads of undetectably corrupt rows", passed, counts -> counts.damagedReads);
-        print("divergences decided by an operator", passed, counts -> counts.decisions);
-        print("checksum entries that missed a divergence", passed, counts -> counts.missed);
-        print("groups with a corrupt row on all members", passed, counts -> counts.spread);
+        print("injected corruptions", passed, counts -> counts.corruptions);
+        print("reads of undetectably corrupt rows", passed, counts -> counts.corruptReads);
+        print("divergences decided by an operator", passed, counts -> counts.operatorDecisions);
+        print("checksum entries that missed a divergence", passed, counts -> counts.maxMissedChecksums);
+        print("groups with a corrupt row on all members", passed, counts -> counts.groupsWithSharedCorruption);
         print("groups that wait for a lost disk", passed, counts -> counts.waitingForOperators);
         System.out.println(passed.size() + " passed, " + failed + " failed");
         assertThat(failed).isZero();
@@ -72,23 +72,23 @@ class SimulationPropertyTest {
     }
 
     @Test
-    void oneSeedIsOneRun() {
-        assertThat(Simulation.run(FIRST).hash()).isEqualTo(Simulation.run(FIRST).hash()).isNotEqualTo(Simulation.run(FIRST + 1).hash());
+    void runIsDeterministic() {
+        assertThat(Simulation.run(FIRST_SEED).hash()).isEqualTo(Simulation.run(FIRST_SEED).hash()).isNotEqualTo(Simulation.run(FIRST_SEED + 1).hash());
     }
 
     /** Runs the seeds in a second JVM, to check that no identity hash code or unstable iteration order affects the trace. */
     @Test
-    void oneSeedIsOneRunInEveryProcess() throws Exception {
+    void runIsDeterministicAcrossJvms() throws Exception {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--add-modules", "jdk.incubator.vector",
                         "-cp", System.getProperty("java.class.path"),
                         SimulationPropertyTest.class.getName(),
-                        Long.toString(FIRST))
+                        Long.toString(FIRST_SEED))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        String told = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
-        assertThat(told).isEqualTo(hash(FIRST));
+        String output = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
+        assertThat(output).isEqualTo(hash(FIRST_SEED));
     }
 
     /**
@@ -119,10 +119,10 @@ class SimulationPropertyTest {
         }
     }
 
-    private static void print(String what, List<World.Counts> runs, ToLongFunction<World.Counts> count) {
+    private static void print(String label, List<World.Counts> runs, ToLongFunction<World.Counts> count) {
         long[] sorted = runs.stream().mapToLong(count).sorted().toArray();
         if (sorted.length == 0) return;
         System.out.printf("%-42s per seed: mean %.2f, min %d, median %d, max %d%n",
-                what, mean(runs, count), sorted[0], sorted[sorted.length / 2], sorted[sorted.length - 1]);
+                label, mean(runs, count), sorted[0], sorted[sorted.length / 2], sorted[sorted.length - 1]);
     }
 }

@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 /** Thrown when an invariant is violated. The message starts with the invariant's name, which {@link PlantedBugsTest} matches. */
 public final class Violation extends RuntimeException {
 
-    public Violation(String rule, String what) {
-        super(rule + ": " + what);
+    public Violation(String invariant, String details) {
+        super(invariant + ": " + details);
     }
 }

@@ -13,7 +13,7 @@ public final class World {
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>((a, b) -> a.at != b.at ? Long.compare(a.at, b.at) : Long.compare(a.order, b.order));
     private final long seed;
-    private final boolean prints;
+    private final boolean printTrace;
     private long now;
     private long order;
     private long hash = 0xcbf29ce484222325L;
@@ -32,36 +32,36 @@ public final class World {
         long copiedDisks;
         long restoredPrimaries; // primaries started on an old copy of their disk
         long switchovers; // a subset of promotions
-        long forced; // a subset of promotions
-        long lostByForce; // acknowledged writes that forced promotions lost
-        long readsOfLost; // reads at members that did not know of a forced promotion
-        long leasesGivenUp; // because another coordinator could reach more nodes
+        long forcedPromotions; // a subset of promotions
+        long writesLostByForcedPromotion; // acknowledged writes that forced promotions lost
+        long lostBranchReads; // reads at members that did not know of a forced promotion
+        long leasesReleased; // because another coordinator could reach more nodes
         long staleReads; // default reads at a deposed primary, a documented exception
         long unconfirmedReads; // reads marked as unconfirmed
         long staleUnconfirmedReads; // a subset of unconfirmedReads
-        long damages;
-        long damagedReads; // reads of corrupt rows with valid checksums, before the divergence was detected
-        long decisions; // divergences without a majority, which the operator decided
-        int missed; // the most checksum entries for which a divergence went undetected
-        long spread; // groups that end with an undetectably corrupt row on every member
+        long corruptions;
+        long corruptReads; // reads of corrupt rows with valid checksums, before the divergence was detected
+        long operatorDecisions; // divergences without a majority, which the operator decided
+        int maxMissedChecksums; // the most checksum entries for which a divergence went undetected
+        long groupsWithSharedCorruption; // groups that end with an undetectably corrupt row on every member
         long waitingForOperators; // groups that end blocked because their primary's disk is lost
     }
 
     /**
      * Creates a world.
      *
-     * @param prints whether to print the trace to standard output
+     * @param printTrace whether to print the trace to standard output
      */
-    public World(long seed, boolean prints) {
+    public World(long seed, boolean printTrace) {
         this.seed = seed;
-        this.prints = prints;
+        this.printTrace = printTrace;
     }
 
     public long now() {
         return now;
     }
 
-    public void after(long delay, Runnable work) {
+    public void schedule(long delay, Runnable work) {
         tasks.add(new Task(now + Math.max(0, delay), order++, work));
     }
 
@@ -77,20 +77,20 @@ public final class World {
     }
 
     /** Returns the random stream of a component. The name is part of the seed. */
-    public Chance chance(String whose) {
-        return new Chance(seed, whose);
+    public RandomSource randomSource(String component) {
+        return new RandomSource(seed, component);
     }
 
     /**
      * Adds an event to the trace.
      *
-     * @param what the code that represents the event in the hash
+     * @param code the code that represents the event in the hash
      * @param text evaluated only if the trace is printed
      */
-    void trace(long what, Supplier<String> text) {
+    void trace(long code, Supplier<String> text) {
         hash = (hash ^ now) * 0x100000001b3L;
-        hash = (hash ^ what) * 0x100000001b3L;
-        if (prints) System.out.printf("%10.3f ms  %s%n", now / 1e6, text.get());
+        hash = (hash ^ code) * 0x100000001b3L;
+        if (printTrace) System.out.printf("%10.3f ms  %s%n", now / 1e6, text.get());
     }
 
     long hash() {

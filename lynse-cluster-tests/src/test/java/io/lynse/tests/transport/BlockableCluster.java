@@ -10,7 +10,7 @@ import io.lynse.model.GrpcPort;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
-import io.lynse.tests.linearizability.Link;
+import io.lynse.tests.linearizability.ProxyLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -25,30 +25,30 @@ final class BlockableCluster implements AutoCloseable {
 
     private final List<Server> running = new ArrayList<>();
     private final NodeAddress primary;
-    final Link grpc;
+    final ProxyLink grpcProxy;
     final Api api;
 
-    BlockableCluster(Path folder) throws IOException {
+    BlockableCluster(Path directory) throws IOException {
         List<Integer> ports = FreePorts.find(4);
         List<NodeAddress> nodes = ports.stream().limit(3).map(port -> new NodeAddress("127.0.0.1", port)).toList();
         primary = nodes.get(0);
-        int hidden = ports.get(3);
-        startShard(folder, primary, hidden);
-        for (NodeAddress node : nodes.subList(1, 3)) startShard(folder, node, node.grpcPort());
-        grpc = new Link(new InetSocketAddress("127.0.0.1", GrpcPort.of(primary.httpPort())), new InetSocketAddress("127.0.0.1", hidden));
+        int backendGrpcPort = ports.get(3);
+        startShard(directory, primary, backendGrpcPort);
+        for (NodeAddress node : nodes.subList(1, 3)) startShard(directory, node, node.grpcPort());
+        grpcProxy = new ProxyLink(new InetSocketAddress("127.0.0.1", GrpcPort.of(primary.httpPort())), new InetSocketAddress("127.0.0.1", backendGrpcPort));
         var config = new ClusterConfig(64, Durability.DEFAULT,
                 List.of(new ClusterConfig.Group("sg0", primary, 1, List.of(new ClusterConfig.Replica(nodes.get(1), ReplicaState.ACTIVE))), new ClusterConfig.Group("sg1", nodes.get(2), 1, List.of())), List.of("db"), List.of(),
                 null, null, null, null, null, null, null, null);
         var settings = new CoordinatorSettings(
-                config, folder.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(20), List.of(nodes.get(2)), Duration.ofSeconds(120));
+                config, directory.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(20), List.of(nodes.get(2)), Duration.ofSeconds(120));
         Server coordinator = Server.coordinator(
                 settings, Map.of("lynse.health.interval", "2s", "lynse.health.failures", 3));
         running.add(coordinator);
         api = coordinator.api().withTimeout(Duration.ofSeconds(120));
     }
 
-    private void startShard(Path folder, NodeAddress node, int grpcPort) {
-        running.add(Server.node(folder.resolve("node" + node.httpPort()), "127.0.0.1", node.httpPort(), Map.of("lynse.grpc.port", grpcPort)));
+    private void startShard(Path directory, NodeAddress node, int grpcPort) {
+        running.add(Server.node(directory.resolve("node" + node.httpPort()), "127.0.0.1", node.httpPort(), Map.of("lynse.grpc.port", grpcPort)));
     }
 
     String primaryUri() {
@@ -67,6 +67,6 @@ final class BlockableCluster implements AutoCloseable {
     @Override
     public void close() {
         for (Server node : running.reversed()) node.close();
-        grpc.close();
+        grpcProxy.close();
     }
 }

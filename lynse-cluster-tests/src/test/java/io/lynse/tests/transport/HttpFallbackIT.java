@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.docs.Troubleshooting;
-import io.lynse.tests.linearizability.Link.Cut;
+import io.lynse.tests.linearizability.ProxyLink.FailureMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,11 +25,11 @@ import tools.jackson.databind.JsonNode;
 /** Blocks a primary's gRPC port, but not its HTTP port, while clients send requests. The port is then unblocked again. */
 class HttpFallbackIT {
 
-    private static final Duration LONG = Duration.ofSeconds(180);
-    private static final int SOME = 5;
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final int REQUESTS_PER_PHASE = 5;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static BlockableCluster cluster;
 
@@ -37,7 +37,7 @@ class HttpFallbackIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new BlockableCluster(folder);
+        cluster = new BlockableCluster(directory);
     }
 
     @AfterAll
@@ -46,86 +46,86 @@ class HttpFallbackIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Cut.class)
-    void requestsGoOnByHttpAndComeBack(Cut how) throws Exception {
-        rows = Map.of("database_name", "db", "collection_name", how.name());
-        await().atMost(LONG).until(() -> cluster.api.post("/required_collection", with("dim", 2)).status() == 200);
+    @EnumSource(FailureMode.class)
+    void requestsFallBackToHttpAndReturnToGrpc(FailureMode mode) throws Exception {
+        rows = Map.of("database_name", "db", "collection_name", mode.name());
+        await().atMost(TIMEOUT).until(() -> cluster.api.post("/required_collection", with("dim", 2)).status() == 200);
         awaitActiveReplica();
         JsonNode before = cluster.info().at("/shard_groups/0");
-        ApiResponse first = keyed("before");
+        ApiResponse first = addWithKey("before");
         int added;
-        try (var clients = new SixKinds(cluster.api, rows)) {
-            goesOn(clients, "grpc");
+        try (var clients = new MixedWorkload(cluster.api, rows)) {
+            awaitTrafficOver(clients, "grpc");
 
-            cluster.grpc.cut(how);
-            goesOn(clients, "http");
-            assertThat(keyed("before").text()).as("a write over gRPC is deduplicated over HTTP").isEqualTo(first.text());
-            await().atMost(LONG).untilAsserted(() -> {
-                Troubleshooting.assertTold("Data RPC is not used", cluster.info().path("degraded_reasons").toString());
+            cluster.grpcProxy.fail(mode);
+            awaitTrafficOver(clients, "http");
+            assertThat(addWithKey("before").text()).as("a write over gRPC is deduplicated over HTTP").isEqualTo(first.text());
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                Troubleshooting.assertDocumented("Data RPC is not used", cluster.info().path("degraded_reasons").toString());
                 assertThat(cluster.api.get("/metrics").text()).contains("lynse_node_transport{group=\"sg0\",node=\"" + cluster.primaryUri() + "\",transport=\"http\"} 1.0");
             });
-            ApiResponse second = keyed("meanwhile");
+            ApiResponse second = addWithKey("meanwhile");
 
-            cluster.grpc.heal(how);
-            goesOn(clients, "grpc");
-            assertThat(keyed("meanwhile").text()).as("a write over HTTP is deduplicated over gRPC").isEqualTo(second.text());
+            cluster.grpcProxy.heal(mode);
+            awaitTrafficOver(clients, "grpc");
+            assertThat(addWithKey("meanwhile").text()).as("a write over HTTP is deduplicated over gRPC").isEqualTo(second.text());
             clients.close();
             assertThat(clients.failures()).isEmpty();
-            added = clients.added();
+            added = clients.addedRows();
         }
         JsonNode after = cluster.info().at("/shard_groups/0");
         assertThat(after.path("primary")).isEqualTo(before.path("primary"));
         assertThat(after.path("primary_epoch")).as("no member was promoted").isEqualTo(before.path("primary_epoch"));
-        cluster.api.call("/restore", with("ids", SixKinds.STANDING));
-        assertThat(cluster.api.call("/collection_shape", rows).at("/shape/0").asInt()).as("each row is stored once").isEqualTo(added + SixKinds.STANDING.size() + 2);
+        cluster.api.call("/restore", with("ids", MixedWorkload.FIXED_IDS));
+        assertThat(cluster.api.call("/collection_shape", rows).at("/shape/0").asInt()).as("each row is stored once").isEqualTo(added + MixedWorkload.FIXED_IDS.size() + 2);
         awaitActiveReplica();
     }
 
     /** The request and the response each span several messages. */
     @Test
-    void aLargeBatchAndItsAnswerGoByHttp() throws IOException {
+    void largeRequestAndResponseWorkOverHttp() throws IOException {
         int count = 2000;
         int dimension = 384;
         rows = Map.of("database_name", "db", "collection_name", "large");
-        await().atMost(LONG).until(() -> cluster.api.post("/required_collection", with("dim", dimension)).status() == 200);
+        await().atMost(TIMEOUT).until(() -> cluster.api.post("/required_collection", with("dim", dimension)).status() == 200);
         List<List<Integer>> vectors = IntStream.range(0, count).mapToObj(row -> IntStream.range(0, dimension).map(i -> (row + i) % 9).boxed().toList()).toList();
         Map<String, Object> batch = with("ids", IntStream.range(0, count).boxed().toList());
         batch.put("vectors", vectors);
-        cluster.grpc.cut(Cut.REFUSING);
+        cluster.grpcProxy.fail(FailureMode.RESET);
         try {
-            await().atMost(LONG).until(() -> cluster.transport().equals("http"));
+            await().atMost(TIMEOUT).until(() -> cluster.transport().equals("http"));
             cluster.api.call("/add", batch);
             JsonNode head = cluster.api.call("/head", with("n", count)).path("head");
             assertThat(head.path(1)).hasSize(count);
-            for (int place = 0; place < count; place++) {
-                List<Integer> vector = vectors.get(head.at("/1/" + place).asInt());
-                assertThat(head.at("/0/" + place).valueStream().map(JsonNode::asInt).toList()).isEqualTo(vector);
+            for (int position = 0; position < count; position++) {
+                List<Integer> vector = vectors.get(head.at("/1/" + position).asInt());
+                assertThat(head.at("/0/" + position).valueStream().map(JsonNode::asInt).toList()).isEqualTo(vector);
             }
             assertThat(transport()).isEqualTo("http");
         } finally {
-            cluster.grpc.heal(Cut.REFUSING);
+            cluster.grpcProxy.heal(FailureMode.RESET);
         }
     }
 
     private static void awaitActiveReplica() {
-        await().atMost(LONG).until(() -> cluster.info().at("/shard_groups/0/replicas/0/state").asString("").equals("active"));
+        await().atMost(TIMEOUT).until(() -> cluster.info().at("/shard_groups/0/replicas/0/state").asString("").equals("active"));
     }
 
     /** Waits until the coordinator uses the transport, and until every kind of request has succeeded a few more times. */
-    private void goesOn(SixKinds clients, String transport) {
-        await("reached by " + transport).atMost(LONG).until(() -> cluster.transport().equals(transport));
-        int done = clients.least();
-        await("requests by " + transport).atMost(LONG).until(() -> clients.least() >= done + SOME);
+    private void awaitTrafficOver(MixedWorkload clients, String transport) {
+        await("reached by " + transport).atMost(TIMEOUT).until(() -> cluster.transport().equals(transport));
+        int done = clients.minSuccessCount();
+        await("requests by " + transport).atMost(TIMEOUT).until(() -> clients.minSuccessCount() >= done + REQUESTS_PER_PHASE);
         assertThat(clients.failures()).isEmpty();
         assertThat(transport()).isEqualTo(transport);
     }
 
     /** Like {@link BlockableCluster#transport}, but waits for a successful probe, because a probe can time out. */
     private static String transport() {
-        return await().atMost(LONG).until(cluster::transport, now -> !now.isEmpty());
+        return await().atMost(TIMEOUT).until(cluster::transport, now -> !now.isEmpty());
     }
 
-    private ApiResponse keyed(String key) throws IOException {
+    private ApiResponse addWithKey(String key) throws IOException {
         Map<String, Object> row = with("ids", List.of(key));
         row.put("vectors", List.of(List.of(3, 3)));
         return cluster.api.send("POST", "/add", Map.of("Content-Type", "application/json", "Idempotency-Key", key), Api.JSON.writeValueAsBytes(row)).orFail("an add with an idempotency key");

@@ -2,9 +2,9 @@ package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.health.ClusterHealth;
-import io.lynse.coordinator.lease.LeaseKeeper;
+import io.lynse.coordinator.lease.LeaseController;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.owners.OwnerKeeper;
+import io.lynse.coordinator.owners.OwnerController;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import java.util.ArrayList;
@@ -23,10 +23,10 @@ final class ClusterController {
     private final CoordinatorSettings settings;
     private final MetadataAuthority authority;
     private final ClusterHealth health;
-    private final LeaseKeeper lease;
-    private final OwnerKeeper owners;
+    private final LeaseController lease;
+    private final OwnerController owners;
 
-    ClusterController(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseKeeper lease, OwnerKeeper owners) {
+    ClusterController(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseController lease, OwnerController owners) {
         this.settings = settings;
         this.authority = authority;
         this.health = health;
@@ -36,14 +36,14 @@ final class ClusterController {
 
     @GetMapping("/cluster_info")
     Map<String, Object> clusterInfo(@RequestParam(defaultValue = "true") boolean tables) {
-        return success(ClusterInfo.of(authority.image(), health, metadataTroubles(), tables));
+        return success(ClusterInfo.of(authority.image(), health, metadataProblems(), tables));
     }
 
-    private List<Problem> metadataTroubles() {
-        var troubles = new ArrayList<>(MetadataPage.troubles(authority.ownersHealth(), owners.status()));
+    private List<Problem> metadataProblems() {
+        var problems = new ArrayList<>(MetadataStatusJson.degradedReasons(authority.quorumHealth(), owners.status()));
         // If the local image may be stale, it does not prove that the owners' metadata is outdated too.
-        if (authority.ownersHealth().whyImageMayBeOld().isEmpty()) health.olderMetadata(authority.image()).ifPresent(message -> troubles.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, message)));
-        return troubles;
+        if (authority.quorumHealth().staleImageReason().isEmpty()) health.outdatedMetadataReason(authority.image()).ifPresent(message -> problems.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, message)));
+        return problems;
     }
 
     @GetMapping("/coordinator_status")
@@ -51,8 +51,8 @@ final class ClusterController {
         var params = new LinkedHashMap<String, @Nullable Object>();
         params.put("coordinator_id", settings.coordinatorId());
         params.put("coordinator_uri", settings.coordinatorUri());
-        params.putAll(LeasePage.of(lease.status()));
-        params.put("metadata", MetadataPage.of(authority.ownersHealth(), owners.status(), authority.image(), settings));
+        params.putAll(LeaseStatusJson.of(lease.status()));
+        params.put("metadata", MetadataStatusJson.of(authority.quorumHealth(), owners.status(), authority.image(), settings));
         return success(params);
     }
 

@@ -1,12 +1,12 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.health.Behind;
+import io.lynse.coordinator.health.MemberLag;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.StateDocument;
-import io.lynse.coordinator.shardclient.ComparedRows;
-import io.lynse.coordinator.shardclient.FilesTaken;
+import io.lynse.coordinator.shardclient.ChecksumStatus;
+import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.coordinator.status.NodeState;
@@ -33,17 +33,17 @@ final class ClusterInfo {
     /**
      * Builds the response.
      *
-     * @param metadataTroubles current problems with the metadata owners
+     * @param metadataProblems current problems with the metadata owners
      */
-    static Map<String, @Nullable Object> of(ClusterImage image, ClusterHealth health, List<Problem> metadataTroubles, boolean withTables) {
+    static Map<String, @Nullable Object> of(ClusterImage image, ClusterHealth health, List<Problem> metadataProblems, boolean withTables) {
         Map<String, @Nullable Object> document = StateDocument.of(image, withTables);
         var groups = new ArrayList<Map<String, @Nullable Object>>();
         for (ShardGroupImage group : image.groups().values()) groups.add(group(group, image.durability(), health));
         document.put("shard_groups", groups);
-        List<Problem> troubles = troubles(image, health);
-        troubles.addAll(metadataTroubles);
-        document.put("degraded", !troubles.isEmpty());
-        putProblems(document, troubles);
+        List<Problem> reasons = degradedReasons(image, health);
+        reasons.addAll(metadataProblems);
+        document.put("degraded", !reasons.isEmpty());
+        putProblems(document, reasons);
         return document;
     }
 
@@ -60,17 +60,17 @@ final class ClusterInfo {
     private static Map<String, @Nullable Object> group(ShardGroupImage group, Durability durability, ClusterHealth health) {
         var out = new TreeMap<String, @Nullable Object>(StateDocument.group(group, durability));
         var status = health.group(group.id());
-        out.put("leads", status.map(GroupStatus::leads).orElse(false));
+        out.put("leads", status.map(GroupStatus::hasPrimary).orElse(false));
         out.put("reason", status.map(GroupStatus::reason).orElse("not probed yet"));
         out.put("reason_code", problemCode(status.orElse(null)).map(ProblemCode::toString).orElse(""));
-        out.put("rows", health.compared(group).map(ClusterInfo::rows).orElse(null));
+        out.put("rows", health.checksumStatus(group).map(ClusterInfo::checksumStatus).orElse(null));
         out.put("nodes", group.members().stream().map(member -> node(group, member, health)).toList());
         return out;
     }
 
-    private static Map<String, Object> rows(ComparedRows compared) {
+    private static Map<String, Object> checksumStatus(ChecksumStatus checksums) {
         return Map.of(
-                "agreed_lsn", compared.agreed().value(), "differing_lsn", compared.differs().value(), "differing", compared.differing(), "where", compared.where());
+                "agreed_lsn", checksums.agreedLsn().value(), "differing_lsn", checksums.differingLsn().value(), "differing", checksums.differingMembers(), "where", checksums.collections());
     }
 
     private static Map<String, @Nullable Object> node(ShardGroupImage group, MemberImage member, ClusterHealth health) {
@@ -82,9 +82,9 @@ final class ClusterInfo {
         if (status == null) return out;
         out.put("reason", status.reason());
         out.put("breaker", status.breakerOpen() ? "open" : "closed");
-        Behind behind = health.behind(group.id(), member).orElse(null);
-        out.put("lag", behind == null ? null : behind.entries());
-        out.put("lag_seconds", behind == null ? null : behind.time().toMillis() / 1000.0);
+        MemberLag lag = health.replicationLag(group.id(), member).orElse(null);
+        out.put("lag", lag == null ? null : lag.entries());
+        out.put("lag_seconds", lag == null ? null : lag.time().toMillis() / 1000.0);
         NodeReport report = status.report();
         Transport transport = status.transport();
         out.put("transport", transport == null ? null : transport.toString());
@@ -95,76 +95,76 @@ final class ClusterInfo {
         out.put("seen_epoch", report.seenEpoch().value());
         out.put("last_lsn", report.lastLsn().value());
         out.put("committed_lsn", report.committedLsn().value());
-        out.put("copy", report.copy().text());
-        out.put("unreached", new TreeMap<>(report.unreached()));
+        out.put("copy", report.integrity().text());
+        out.put("unreached", new TreeMap<>(report.unreachableMembers()));
         out.put("stale_calls", report.staleCalls());
-        FilesTaken files = report.files();
-        out.put("catch_up", files == null ? null : Map.of(
-                "phase", files.phase(), "bytes_done", files.bytesDone(), "bytes_total", files.bytesTotal(), "trouble", files.trouble()));
+        RebuildProgress rebuild = report.rebuild();
+        out.put("catch_up", rebuild == null ? null : Map.of(
+                "phase", rebuild.phase(), "bytes_done", rebuild.bytesDone(), "bytes_total", rebuild.bytesTotal(), "trouble", rebuild.problem()));
         return out;
     }
 
-    private static List<Problem> troubles(ClusterImage image, ClusterHealth health) {
-        var troubles = new ArrayList<Problem>();
+    private static List<Problem> degradedReasons(ClusterImage image, ClusterHealth health) {
+        var reasons = new ArrayList<Problem>();
         for (ShardGroupImage group : image.groups().values()) {
             GroupStatus status = health.group(group.id()).orElse(null);
-            if (status == null || !status.leads()) {
-                troubles.add(new Problem(problemCode(status).orElseThrow(), "shard group " + group.id() + " has no working primary: " + (status == null ? "not probed yet" : status.reason())));
+            if (status == null || !status.hasPrimary()) {
+                reasons.add(new Problem(problemCode(status).orElseThrow(), "shard group " + group.id() + " has no working primary: " + (status == null ? "not probed yet" : status.reason())));
             }
             for (MemberImage member : group.members()) {
-                health.node(member.uri()).filter(node -> !node.healthy()).ifPresent(node ->
-                        troubles.add(new Problem(ProblemCode.NODE_NOT_HEALTHY, member.uri() + " is " + node.state() + (node.reason().isEmpty() ? "" : ": " + node.reason()))));
-                health.node(member.uri()).map(NodeStatus::detour).filter(detour -> !detour.isEmpty()).ifPresent(detour ->
-                        troubles.add(new Problem(ProblemCode.HTTP_FALLBACK, member.uri() + ": " + detour)));
+                health.node(member.uri()).filter(node -> !node.isHealthy()).ifPresent(node ->
+                        reasons.add(new Problem(ProblemCode.NODE_NOT_HEALTHY, member.uri() + " is " + node.state() + (node.reason().isEmpty() ? "" : ": " + node.reason()))));
+                health.node(member.uri()).map(NodeStatus::fallbackReason).filter(detour -> !detour.isEmpty()).ifPresent(detour ->
+                        reasons.add(new Problem(ProblemCode.HTTP_FALLBACK, member.uri() + ": " + detour)));
             }
-            troubles.addAll(unreached(group, health));
-            if (image.durability().mirrors()) {
-                group.replicas().stream().filter(replica -> replica.state() != ReplicaState.ACTIVE && !health.differs(group, replica.member().uri()))
-                        .forEach(replica -> troubles.add(new Problem(ProblemCode.REPLICA_OUT_OF_SYNC, behind(group, replica))));
+            reasons.addAll(connectivityProblems(group, health));
+            if (image.durability().synchronous()) {
+                group.replicas().stream().filter(replica -> replica.state() != ReplicaState.ACTIVE && !health.hasChecksumMismatch(group, replica.member().uri()))
+                        .forEach(replica -> reasons.add(new Problem(ProblemCode.REPLICA_OUT_OF_SYNC, describeOutOfSync(group, replica))));
             }
-            health.compared(group).filter(compared -> !compared.differing().isEmpty()).ifPresent(compared -> troubles.add(
-                    new Problem(ProblemCode.REPLICAS_DIVERGED, "shard group " + group.id() + ": rows differ between the primary and " + String.join(", ", compared.differing()) + " (" + compared.where() + "); no majority shows which data is correct, so an operator must choose the member to rebuild")));
+            health.checksumStatus(group).filter(checksums -> !checksums.differingMembers().isEmpty()).ifPresent(checksums -> reasons.add(
+                    new Problem(ProblemCode.REPLICAS_DIVERGED, "shard group " + group.id() + ": rows differ between the primary and " + String.join(", ", checksums.differingMembers()) + " (" + checksums.collections() + "); no majority shows which data is correct, so an operator must choose the member to rebuild")));
             int active = group.activeMembers().size();
             int minimum = image.durability().minActiveMembers();
-            long away = away(group, health);
+            long unreachable = countUnreachable(group, health);
             if (active < minimum) {
-                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: it has " + active + " active members, min_active_members is " + minimum));
-            } else if (minimum > 1 && active - away < minimum) {
-                troubles.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: " + away + " of its " + active
+                reasons.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: it has " + active + " active members, min_active_members is " + minimum));
+            } else if (minimum > 1 && active - unreachable < minimum) {
+                reasons.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: " + unreachable + " of its " + active
                         + " active members are unresponsive, min_active_members is " + minimum));
-            } else if (image.durability().mirrors() && active == 1 && !group.replicas().isEmpty()) {
-                troubles.add(new Problem(ProblemCode.NO_ACTIVE_REPLICA, "shard group " + group.id() + " has no active replica: recent writes are stored only on the primary"));
+            } else if (image.durability().synchronous() && active == 1 && !group.replicas().isEmpty()) {
+                reasons.add(new Problem(ProblemCode.NO_ACTIVE_REPLICA, "shard group " + group.id() + " has no active replica: recent writes are stored only on the primary"));
             }
         }
-        return troubles;
+        return reasons;
     }
 
     /** Counts the in-sync members that neither this coordinator nor their primary can reach. They stay in the in-sync set while {@code min_active_members} requires it. */
-    private static long away(ShardGroupImage group, ClusterHealth health) {
+    private static long countUnreachable(ShardGroupImage group, ClusterHealth health) {
         NodeReport primary = health.node(group.primary().uri()).map(NodeStatus::report).orElse(null);
         return group.activeMembers().stream()
                 .filter(member -> health.node(member.uri()).filter(NodeStatus::isUnhealthy).isPresent())
-                .filter(member -> primary == null || primary.unreached().containsKey(member.uri()))
+                .filter(member -> primary == null || primary.unreachableMembers().containsKey(member.uri()))
                 .count();
     }
 
     /** Reports healthy members that cannot reach each other. Unhealthy members are reported separately. */
-    private static List<Problem> unreached(ShardGroupImage group, ClusterHealth health) {
-        var troubles = new ArrayList<Problem>();
+    private static List<Problem> connectivityProblems(ShardGroupImage group, ClusterHealth health) {
+        var reasons = new ArrayList<Problem>();
         for (MemberImage member : group.members()) {
-            NodeReport report = health.node(member.uri()).filter(NodeStatus::healthy).map(NodeStatus::report).orElse(null);
+            NodeReport report = health.node(member.uri()).filter(NodeStatus::isHealthy).map(NodeStatus::report).orElse(null);
             if (report == null) continue;
-            new TreeMap<>(report.unreached()).forEach((uri, reason) -> {
-                if (health.node(uri).filter(NodeStatus::healthy).isPresent()) {
-                    troubles.add(new Problem(ProblemCode.PEER_UNREACHABLE, member.uri() + " cannot reach " + uri + ", a member of its shard group: " + reason
+            new TreeMap<>(report.unreachableMembers()).forEach((uri, reason) -> {
+                if (health.node(uri).filter(NodeStatus::isHealthy).isPresent()) {
+                    reasons.add(new Problem(ProblemCode.PEER_UNREACHABLE, member.uri() + " cannot reach " + uri + ", a member of its shard group: " + reason
                             + "; check that the members can reach each other's gRPC ports and accept each other's API keys"));
                 }
             });
         }
-        return troubles;
+        return reasons;
     }
 
-    private static String behind(ShardGroupImage group, ReplicaImage replica) {
+    private static String describeOutOfSync(ShardGroupImage group, ReplicaImage replica) {
         return "replica " + replica.member().uri() + " of shard group " + group.id() + " is " + replica.state().text()
                 + ": it cannot be promoted automatically until it has caught up with its primary";
     }

@@ -3,15 +3,15 @@ package io.lynse.coordinator.app;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.micrometer.tagged.TaggedCircuitBreakerMetrics;
 import io.lynse.coordinator.failover.PromotionCause;
-import io.lynse.coordinator.failover.Promotions;
-import io.lynse.coordinator.health.Behind;
+import io.lynse.coordinator.failover.PromotionStats;
+import io.lynse.coordinator.health.MemberLag;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.coordinator.lease.LeaseKeeper;
+import io.lynse.coordinator.lease.LeaseController;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.owners.OwnerKeeper;
-import io.lynse.coordinator.shardclient.FilesTaken;
+import io.lynse.coordinator.owners.OwnerController;
+import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.metadata.ClusterImage;
@@ -37,19 +37,19 @@ import org.jspecify.annotations.Nullable;
 final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
     /** The longest time that the background thread waits for a metadata change before it checks for interruption. */
-    private static final Duration LOOK = Duration.ofMinutes(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
 
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final CircuitBreakerRegistry breakers;
-    private final OwnerKeeper owners;
-    private final LeaseKeeper lease;
-    private final Promotions promotions;
+    private final OwnerController owners;
+    private final LeaseController lease;
+    private final PromotionStats promotions;
     private final Set<String> bound = new HashSet<>(); // accessed by one thread at a time
-    private volatile @Nullable Thread following;
+    private volatile @Nullable Thread watcher;
 
     ClusterMetrics(
-            MetadataAuthority authority, ClusterHealth health, CircuitBreakerRegistry breakers, OwnerKeeper owners, LeaseKeeper lease, Promotions promotions) {
+            MetadataAuthority authority, ClusterHealth health, CircuitBreakerRegistry breakers, OwnerController owners, LeaseController lease, PromotionStats promotions) {
         this.authority = authority;
         this.health = health;
         this.breakers = breakers;
@@ -62,17 +62,17 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         TaggedCircuitBreakerMetrics.ofCircuitBreakerRegistry(breakers).bindTo(registry);
         Gauge.builder("lynse.meta.epoch", authority, source -> source.image().metaEpoch()).description("version of the cluster's metadata").register(registry);
-        Gauge.builder("lynse.meta.owners", authority, source -> source.ownersHealth().owners().size()).description("number of metadata owners").register(registry);
-        Gauge.builder("lynse.meta.owners.healthy", authority, source -> source.ownersHealth().healthy())
+        Gauge.builder("lynse.meta.owners", authority, source -> source.quorumHealth().owners().size()).description("number of metadata owners").register(registry);
+        Gauge.builder("lynse.meta.owners.healthy", authority, source -> source.quorumHealth().healthyCount())
                 .description("metadata owners that respond, belong to the Raft group and are in contact with its leader")
                 .register(registry);
-        Gauge.builder("lynse.meta.decides", authority, source -> source.ownersHealth().decides() ? 1 : 0)
+        Gauge.builder("lynse.meta.decides", authority, source -> source.quorumHealth().hasQuorum() ? 1 : 0)
                 .description("1 while the cluster metadata can be changed; failover is impossible at 0")
                 .register(registry);
-        Gauge.builder("lynse.metadata.degraded", owners, source -> source.status().degraded() || authority.ownersHealth().rollback() != null ? 1 : 0)
+        Gauge.builder("lynse.metadata.degraded", owners, source -> source.status().isDegraded() || authority.quorumHealth().rollback() != null ? 1 : 0)
                 .description("1 while a metadata owner is unreachable or has lost its data, or the metadata was rolled back on all owners")
                 .register(registry);
-        Gauge.builder("lynse.coordinator.leads", lease, source -> source.leads().isPresent() ? 1 : 0)
+        Gauge.builder("lynse.coordinator.leads", lease, source -> source.heldLease().isPresent() ? 1 : 0)
                 .description("1 while this coordinator is the leader")
                 .register(registry);
         Gauge.builder("lynse.lease.epoch", authority, source -> source.image().lease().epoch().value())
@@ -80,13 +80,13 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
                 .register(registry);
         ClusterImage first = authority.image();
         bindGroups(registry, first);
-        following = Thread.ofVirtual().name("cluster-metrics").start(() -> follow(registry, first));
+        watcher = Thread.ofVirtual().name("cluster-metrics").start(() -> watchMetadata(registry, first));
     }
 
-    private void follow(MeterRegistry registry, ClusterImage first) {
+    private void watchMetadata(MeterRegistry registry, ClusterImage first) {
         ClusterImage image = first;
         while (!Thread.currentThread().isInterrupted()) {
-            image = authority.newerThan(image, Deadline.after(LOOK));
+            image = authority.awaitNewer(image, Deadline.after(POLL_TIMEOUT));
             bindGroups(registry, image);
         }
     }
@@ -105,7 +105,7 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
                 .tag("group", group.value())
                 .description("primary epoch of the shard group")
                 .register(registry);
-        Gauge.builder("lynse.group.leads", health, source -> source.group(group).filter(GroupStatus::leads).isPresent() ? 1 : 0)
+        Gauge.builder("lynse.group.leads", health, source -> source.group(group).filter(GroupStatus::hasPrimary).isPresent() ? 1 : 0)
                 .tag("group", group.value())
                 .description("1 while the shard group has a working primary")
                 .register(registry);
@@ -119,10 +119,10 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     }
 
     private void bindMember(MeterRegistry registry, ShardGroupId group, String uri) {
-        figure(registry, "lynse.node.healthy", group, uri, "1 while the node responds and has the expected identity", is(group, uri, NodeStatus::healthy));
+        registerMemberGauge(registry, "lynse.node.healthy", group, uri, "1 while the node responds and has the expected identity", statusValue(group, uri, NodeStatus::isHealthy));
         for (Transport transport : Transport.values()) {
-            figure(registry, "lynse.node.transport", group, uri, "1 for the transport used to call the node; http while its gRPC port is unreachable",
-                    is(group, uri, node -> node.transport() == transport), "transport", transport.toString());
+            registerMemberGauge(registry, "lynse.node.transport", group, uri, "1 for the transport used to call the node; http while its gRPC port is unreachable",
+                    statusValue(group, uri, node -> node.transport() == transport), "transport", transport.toString());
         }
         for (ReplicaState state : ReplicaState.values()) {
             Gauge.builder("lynse.replica.state", authority, source -> isReplica(source.image(), group, uri, state) ? 1 : 0)
@@ -132,22 +132,22 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
                     .description("1 for the replica's current state; always 0 for a primary or an asynchronous replica")
                     .register(registry);
         }
-        Gauge.builder("lynse.replica.differs", health, source -> source.differs(authority.image().group(group), uri) ? 1 : 0)
+        Gauge.builder("lynse.replica.differs", health, source -> source.hasChecksumMismatch(authority.image().group(group), uri) ? 1 : 0)
                 .tag("group", group.value())
                 .tag("node", uri)
                 .description("1 while the member's rows differ from its primary's and no majority shows which are correct")
                 .register(registry);
-        figure(registry, "lynse.replication.lag.entries", group, uri, "replication lag of the member, in log entries", behind(group, uri, lag -> lag.entries()));
-        figure(registry, "lynse.replication.lag.seconds", group, uri, "seconds since the primary was first seen with an entry that the member lacks",
-                behind(group, uri, lag -> lag.time().toMillis() / 1000.0));
-        figure(registry, "lynse.replication.files.bytes.done", group, uri, "bytes received so far in the member's current rebuild", files(group, uri, FilesTaken::bytesDone));
-        figure(registry, "lynse.replication.files.bytes", group, uri, "total bytes of the member's current rebuild", files(group, uri, FilesTaken::bytesTotal));
+        registerMemberGauge(registry, "lynse.replication.lag.entries", group, uri, "replication lag of the member, in log entries", lagValue(group, uri, lag -> lag.entries()));
+        registerMemberGauge(registry, "lynse.replication.lag.seconds", group, uri, "seconds since the primary was first seen with an entry that the member lacks",
+                lagValue(group, uri, lag -> lag.time().toMillis() / 1000.0));
+        registerMemberGauge(registry, "lynse.replication.files.bytes.done", group, uri, "bytes received so far in the member's current rebuild", rebuildValue(group, uri, RebuildProgress::bytesDone));
+        registerMemberGauge(registry, "lynse.replication.files.bytes", group, uri, "total bytes of the member's current rebuild", rebuildValue(group, uri, RebuildProgress::bytesTotal));
     }
 
     /** Registers a gauge for the member that currently has this address. The value is NaN if it is unknown or if the node has left the group. Keeping the last value of a removed node would make alerts fire forever. */
-    private static void figure(
-            MeterRegistry registry, String name, ShardGroupId group, String uri, String description, Supplier<Optional<Double>> now, String... tags) {
-        Gauge.builder(name, () -> now.get().orElse(Double.NaN))
+    private static void registerMemberGauge(
+            MeterRegistry registry, String name, ShardGroupId group, String uri, String description, Supplier<Optional<Double>> value, String... tags) {
+        Gauge.builder(name, () -> value.get().orElse(Double.NaN))
                 .tag("group", group.value())
                 .tag("node", uri)
                 .tags(tags)
@@ -160,26 +160,26 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     }
 
     /** Returns a 0-or-1 gauge value. It is 0 for a member that has not been probed yet. */
-    private Supplier<Optional<Double>> is(ShardGroupId group, String uri, Predicate<NodeStatus> what) {
-        return () -> member(group, uri).map(_ -> health.node(uri).filter(what).isPresent() ? 1.0 : 0.0);
+    private Supplier<Optional<Double>> statusValue(ShardGroupId group, String uri, Predicate<NodeStatus> condition) {
+        return () -> member(group, uri).map(_ -> health.node(uri).filter(condition).isPresent() ? 1.0 : 0.0);
     }
 
-    private Supplier<Optional<Double>> behind(ShardGroupId group, String uri, ToDoubleFunction<Behind> figure) {
-        return () -> member(group, uri).flatMap(member -> health.behind(group, member)).map(figure::applyAsDouble);
+    private Supplier<Optional<Double>> lagValue(ShardGroupId group, String uri, ToDoubleFunction<MemberLag> value) {
+        return () -> member(group, uri).flatMap(member -> health.replicationLag(group, member)).map(value::applyAsDouble);
     }
 
-    private Supplier<Optional<Double>> files(ShardGroupId group, String uri, ToDoubleFunction<FilesTaken> figure) {
-        return () -> member(group, uri).flatMap(_ -> health.node(uri)).map(NodeStatus::report).map(NodeReport::files).map(figure::applyAsDouble);
+    private Supplier<Optional<Double>> rebuildValue(ShardGroupId group, String uri, ToDoubleFunction<RebuildProgress> value) {
+        return () -> member(group, uri).flatMap(_ -> health.node(uri)).map(NodeStatus::report).map(NodeReport::rebuild).map(value::applyAsDouble);
     }
 
     private static boolean isReplica(ClusterImage image, ShardGroupId group, String uri, ReplicaState state) {
-        return image.durability().mirrors()
+        return image.durability().synchronous()
                 && image.group(group).replicas().stream().anyMatch(replica -> replica.member().uri().equals(uri) && replica.state() == state);
     }
 
     @Override
     public void close() {
-        Thread running = following;
+        Thread running = watcher;
         if (running != null) running.interrupt();
     }
 }

@@ -54,22 +54,22 @@ public final class CoordinatorMain implements Callable<Integer> {
         ClusterConfig cluster;
         try {
             cluster = options.cluster(environment);
-        } catch (ConfigException wrong) {
-            throw new SettingsException(wrong.getMessage());
+        } catch (ConfigException invalid) {
+            throw new SettingsException(invalid.getMessage());
         }
         CoordinatorSettings settings = options.settings(cluster, serve, environment);
         System.out.printf("Starting LynseDB coordinator on %s:%d (metadata cache: %s)%n", serve.host(), serve.port(), settings.statePath());
         try {
-            CoordinatorNode.start(serve.application(CoordinatorNode.class, options.springProperties(cluster, serve, this::givenElsewhere)), settings);
+            CoordinatorNode.start(serve.application(CoordinatorNode.class, options.springProperties(cluster, serve, this::isExplicitlySet)), settings);
             return 0;
         } catch (RuntimeException failed) {
-            System.err.println("lynse serve: " + StartupFailure.explain(failed));
+            System.err.println("lynse serve: " + CoordinatorStartupFailure.explain(failed));
             return 1;
         }
     }
 
     /** Returns whether an option was set by a flag, the environment or the {@code --config} file. */
-    private boolean givenElsewhere(String flag) {
+    private boolean isExplicitlySet(String flag) {
         var line = spec.commandLine();
         if (line.getParseResult().hasMatchedOption(flag)) return true;
         try {

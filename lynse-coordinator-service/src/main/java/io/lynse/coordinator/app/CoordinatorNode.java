@@ -1,41 +1,41 @@
 package io.lynse.coordinator.app;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterBackend;
-import io.lynse.coordinator.failover.Promotions;
+import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.Switchover;
-import io.lynse.coordinator.health.Alarms;
+import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.health.ClusterHealth;
-import io.lynse.coordinator.health.GroupWatch;
-import io.lynse.coordinator.health.Heartbeat;
-import io.lynse.coordinator.health.KeeperMeans;
+import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.health.MonitorScheduler;
+import io.lynse.coordinator.health.MonitorContext;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
-import io.lynse.coordinator.health.Peers;
-import io.lynse.coordinator.lease.LeaseKeeper;
-import io.lynse.coordinator.lease.LedCommands;
+import io.lynse.coordinator.health.CoordinatorPeers;
+import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.metadata.Owners;
+import io.lynse.coordinator.metadata.OwnerDiscovery;
 import io.lynse.coordinator.metadata.StateFile;
-import io.lynse.coordinator.operate.ActiveMinimum;
-import io.lynse.coordinator.operate.ForcedPromoter;
-import io.lynse.coordinator.operate.GroupMembers;
+import io.lynse.coordinator.operate.MinActiveMembersService;
+import io.lynse.coordinator.operate.ForcePromotionService;
+import io.lynse.coordinator.operate.ReplicaService;
 import io.lynse.coordinator.operate.GroupService;
-import io.lynse.coordinator.operate.MovedMembers;
-import io.lynse.coordinator.operate.PlannedSwitchover;
-import io.lynse.coordinator.owners.OwnerKeeper;
+import io.lynse.coordinator.operate.AddressChangeService;
+import io.lynse.coordinator.operate.SwitchoverService;
+import io.lynse.coordinator.owners.OwnerController;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.routing.Patience;
+import io.lynse.coordinator.routing.RetryTimeouts;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.app.HttpApi;
-import io.lynse.http.app.ServiceFace;
+import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
@@ -59,18 +59,18 @@ import org.springframework.context.annotation.Import;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableConfigurationProperties(HealthSettings.class)
-@Import({HttpApi.class, Coordination.class})
+@Import({HttpApi.class, CoordinatorPeering.class})
 public class CoordinatorNode {
 
     /** The expected upper bound for a node restart or a failover. */
-    private static final Duration RESTART = Duration.ofSeconds(15);
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration OWNERS_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration OWNER_CHECK_INTERVAL = Duration.ofSeconds(2);
 
     /**
      * Starts the coordinator.
      *
-     * @throws RuntimeException if startup fails; see {@link StartupFailure#explain}
+     * @throws RuntimeException if startup fails; see {@link CoordinatorStartupFailure#explain}
      */
     public static ConfigurableApplicationContext start(SpringApplication application, CoordinatorSettings settings) {
         application.addInitializers(context -> context.getBeanFactory().registerSingleton("coordinatorSettings", settings));
@@ -86,11 +86,11 @@ public class CoordinatorNode {
     @Bean
     MetadataAuthority authority(CoordinatorSettings settings, StateFile cache, ShardClients shards) {
         try {
-            var owners = new Owners(settings.cluster(), settings.owners(), randomId(), node -> shards.at(node.uri()).owner());
-            return StartInterruption.onShutdown(() -> owners.authority(cache, Deadline.after(settings.ownersWait())));
-        } catch (RuntimeException noCluster) {
+            var owners = new OwnerDiscovery(settings.cluster(), settings.owners(), randomId(), node -> shards.at(node.uri()).owner());
+            return StartupInterrupter.runInterruptibly(() -> owners.connect(cache, Deadline.after(settings.ownersWait())));
+        } catch (RuntimeException failure) {
             cache.close();
-            throw noCluster;
+            throw failure;
         }
     }
 
@@ -110,8 +110,8 @@ public class CoordinatorNode {
     }
 
     @Bean
-    Alarms alarms(ClusterHealth clusterHealth) {
-        return new Alarms(clusterHealth);
+    PendingAlarms alarms(ClusterHealth clusterHealth) {
+        return new PendingAlarms(clusterHealth);
     }
 
     @Bean
@@ -120,95 +120,95 @@ public class CoordinatorNode {
     }
 
     @Bean
-    GroupCalls groupCalls(MetadataAuthority authority, ShardClients shards, Alarms alarms, HealthSettings health) {
-        return new GroupCalls(authority, shards, alarms, Patience.of(health.interval(), health.failures(), RESTART));
+    GroupCalls groupCalls(MetadataAuthority authority, ShardClients shards, PendingAlarms alarms, HealthSettings health) {
+        return new GroupCalls(authority, shards, alarms, RetryTimeouts.of(health.interval(), health.failures(), RESTART_TIMEOUT));
     }
 
     @Bean
-    Promotions promotions() {
-        return new Promotions();
+    PromotionStats promotions() {
+        return new PromotionStats();
     }
 
     @Bean
-    Switchover switchover(MetadataAuthority authority, ShardClients shards, Promotions promotions, CoordinatorSettings settings) {
+    Switchover switchover(MetadataAuthority authority, ShardClients shards, PromotionStats promotions, CoordinatorSettings settings) {
         return new Switchover(authority, shards, promotions, settings.coordinatorUri());
     }
 
     @Bean(initMethod = "start")
-    Heartbeat heartbeat(
+    MonitorScheduler monitorScheduler(
             MetadataAuthority authority,
-            LeaseKeeper lease,
-            Peers peers,
+            LeaseController lease,
+            CoordinatorPeers peers,
             ShardClients shards,
             Switchover switchover,
-            Promotions promotions,
+            PromotionStats promotions,
             CircuitBreakerRegistry breakers,
             ClusterHealth clusterHealth,
             HybridClock clock,
-            Alarms alarms,
+            PendingAlarms alarms,
             GroupCalls groups,
             HealthSettings health,
             CoordinatorSettings settings,
             Tls tls) {
-        shards.whenLost(alarms::node);
-        return new Heartbeat(
-                new KeeperMeans(
+        shards.onConnectionLost(alarms::reportNode);
+        return new MonitorScheduler(
+                new MonitorContext(
                         authority, lease, peers, NodeProbe.over(shards, tls), switchover, promotions, clusterHealth, clock, alarms, settings.coordinatorUri(),
                         health.interval().multipliedBy(health.failures())),
-                breakers, new Reconciler(authority, lease, groups, alarms), new GroupWatch.Settings(health.interval(), health.fastFailover(), health.requireWitness()));
+                breakers, new Reconciler(authority, lease, groups, alarms), new GroupMonitorCore.Settings(health.interval(), health.fastFailover(), health.requireWitness()));
     }
 
     @Bean
-    Backend backend(MetadataAuthority authority, LedCommands commands, GroupCalls groups, Alarms alarms, ClusterHealth health, HybridClock clock) {
-        var catalog = new Catalog(authority);
+    Backend backend(MetadataAuthority authority, LeaderCommands commands, GroupCalls groups, PendingAlarms alarms, ClusterHealth health, HybridClock clock) {
+        var catalog = new CatalogLookup(authority);
         return ClusterBackend.create(
                 authority,
                 catalog,
-                new CollectionService(authority, commands, catalog, groups, alarms, health::olderMetadata, CoordinatorNode::randomId),
+                new CollectionService(authority, commands, catalog, groups, alarms, health::outdatedMetadataReason, CoordinatorNode::randomId),
                 new WriteService(authority, groups, clock, CoordinatorNode::randomId),
                 new SearchService(groups),
                 new ReadService(groups));
     }
 
     @Bean
-    ServiceFace face(MetadataAuthority authority, ClusterHealth health) {
-        return new CoordinatorFace(authority, health);
+    ServiceInfo serviceInfo(MetadataAuthority authority, ClusterHealth health) {
+        return new CoordinatorInfo(authority, health);
     }
 
     @Bean(initMethod = "start")
-    OwnerKeeper ownerKeeper(MetadataAuthority authority, LeaseKeeper lease, ShardClients shards, CoordinatorSettings settings) {
-        return new OwnerKeeper(
-                authority::image, settings.owners(), settings.cluster().nodes(), node -> shards.at(node.uri()).owner(), lease::leads, OWNERS_INTERVAL);
+    OwnerController ownerController(MetadataAuthority authority, LeaseController lease, ShardClients shards, CoordinatorSettings settings) {
+        return new OwnerController(
+                authority::image, settings.owners(), settings.cluster().nodes(), node -> shards.at(node.uri()).owner(), lease::heldLease, OWNER_CHECK_INTERVAL);
     }
 
     @Bean
     ClusterController clusterController(
-            CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseKeeper lease, OwnerKeeper owners) {
+            CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseController lease, OwnerController owners) {
         return new ClusterController(settings, authority, health, lease, owners);
     }
 
     @Bean
     OperatorController operatorController(
-            OwnerKeeper owners, MetadataAuthority authority, LedCommands commands, ShardClients shards, CoordinatorSettings settings) {
+            OwnerController owners, MetadataAuthority authority, LeaderCommands commands, ShardClients shards, CoordinatorSettings settings) {
         return new OperatorController(
-                owners, new GroupService(authority, commands, shards), new ActiveMinimum(authority, commands, shards, settings.coordinatorUri()));
+                owners, new GroupService(authority, commands, shards), new MinActiveMembersService(authority, commands, shards, settings.coordinatorUri()));
     }
 
     @Bean
     MemberController memberController(
-            MetadataAuthority authority, LeaseKeeper lease, LedCommands commands, ShardClients shards, Switchover switchover, Promotions promotions,
+            MetadataAuthority authority, LeaseController lease, LeaderCommands commands, ShardClients shards, Switchover switchover, PromotionStats promotions,
             HealthSettings health, CoordinatorSettings settings) {
         return new MemberController(
-                new PlannedSwitchover(authority, lease, shards, switchover, health.interval().multipliedBy(health.failures())),
-                new GroupMembers(authority, commands, shards),
-                new MovedMembers(authority, commands, shards, promotions),
-                new ForcedPromoter(authority, commands, shards, promotions, settings.coordinatorUri()));
+                new SwitchoverService(authority, lease, shards, switchover, health.interval().multipliedBy(health.failures())),
+                new ReplicaService(authority, commands, shards),
+                new AddressChangeService(authority, commands, shards, promotions),
+                new ForcePromotionService(authority, commands, shards, promotions, settings.coordinatorUri()));
     }
 
     @Bean
     ClusterMetrics clusterMetrics(
-            MetadataAuthority authority, ClusterHealth health, CircuitBreakerRegistry breakers, OwnerKeeper owners, LeaseKeeper lease,
-            Promotions promotions) {
+            MetadataAuthority authority, ClusterHealth health, CircuitBreakerRegistry breakers, OwnerController owners, LeaseController lease,
+            PromotionStats promotions) {
         return new ClusterMetrics(authority, health, breakers, owners, lease, promotions);
     }
 

@@ -107,29 +107,29 @@ public final class CoordinatorOptions {
         if (healthFailures < 1) throw new SettingsException("--health-failures must be at least 1: " + healthFailures);
         if (leaseSecs != null && !(leaseSecs > 0)) throw new SettingsException("--coordinator-lease-secs must be above 0: " + leaseSecs);
         if (metadataWaitSecs != null && !(metadataWaitSecs > 0)) throw new SettingsException("--metadata-wait-secs must be above 0: " + metadataWaitSecs);
-        boolean certified = serve.tls().certified();
-        String uri = first(coordinatorUri, cluster.coordinatorUri(), (certified ? "https://" : "http://") + reachable(serve.host()) + ":" + serve.port());
+        boolean hasCertificate = serve.tls().hasCertificate();
+        String uri = firstNonNull(coordinatorUri, cluster.coordinatorUri(), (hasCertificate ? "https://" : "http://") + advertisedHost(serve.host()) + ":" + serve.port());
         if (!uri.matches("https?://[^/]+(/.*)?")) throw new SettingsException("--coordinator-uri must have the form http://host:7637, got " + uri);
         // Without a certificate, https:// is still allowed, because a proxy may terminate TLS.
-        if (certified && !uri.startsWith("https://")) {
+        if (hasCertificate && !uri.startsWith("https://")) {
             throw new SettingsException("--coordinator-uri must begin with https:// when --tls-certificate is set: " + uri);
         }
-        List<NodeAddress> keepers = owners(cluster, environment);
-        if (certified && !keepers.stream().allMatch(NodeAddress::secure)) {
+        List<NodeAddress> ownerAddresses = owners(cluster, environment);
+        if (hasCertificate && !ownerAddresses.stream().allMatch(NodeAddress::secure)) {
             throw new SettingsException("--tls-certificate is set, but the shard nodes have http:// addresses: use TLS on all nodes of a cluster, or on none");
         }
         try {
             return new CoordinatorSettings(
                     cluster,
-                    first(clusterState, cluster.statePath(), CoordinatorSettings.DEFAULT_STATE_PATH),
+                    firstNonNull(clusterState, cluster.statePath(), CoordinatorSettings.DEFAULT_STATE_PATH),
                     shardKeys(cluster),
-                    first(coordinatorId, cluster.coordinatorId(), uri),
+                    firstNonNull(coordinatorId, cluster.coordinatorId(), uri),
                     uri,
-                    first(leaseSecs == null ? null : millis(leaseSecs), cluster.coordinatorLease(), CoordinatorSettings.DEFAULT_LEASE),
-                    keepers,
+                    firstNonNull(leaseSecs == null ? null : millis(leaseSecs), cluster.coordinatorLease(), CoordinatorSettings.DEFAULT_LEASE),
+                    ownerAddresses,
                     metadataWaitSecs == null ? CoordinatorSettings.DEFAULT_OWNERS_WAIT : millis(metadataWaitSecs));
-        } catch (IllegalArgumentException wrong) {
-            throw new SettingsException(String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingsException(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -147,28 +147,28 @@ public final class CoordinatorOptions {
         return cluster.inferredOwners();
     }
 
-    private static List<NodeAddress> addresses(String where, List<String> texts) {
+    private static List<NodeAddress> addresses(String source, List<String> texts) {
         try {
             return texts.stream().map(NodeAddress::parse).toList();
-        } catch (IllegalArgumentException none) {
-            throw new SettingsException(where + ": " + none.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingsException(source + ": " + invalid.getMessage());
         }
     }
 
     /**
      * Returns the Spring properties for these options and for the HTTP settings in {@code cluster.json}.
      *
-     * @param limitGiven tests whether a limit flag was set by a source that overrides {@code cluster.json}
+     * @param isExplicitlySet tests whether a limit flag was set by a source that overrides {@code cluster.json}
      */
-    Map<String, Object> springProperties(ClusterConfig cluster, ServeOptions serve, Predicate<String> limitGiven) {
+    Map<String, Object> springProperties(ClusterConfig cluster, ServeOptions serve, Predicate<String> isExplicitlySet) {
         var properties = new LinkedHashMap<String, Object>();
         properties.put("lynse.health.interval", Math.round(healthIntervalSecs * 1000) + "ms");
         properties.put("lynse.health.failures", healthFailures);
         properties.put("lynse.health.fast-failover", healthFastFailover);
         properties.put("lynse.health.require-witness", requireWitness);
         if (serve.apiKey() == null && cluster.apiKey() != null) properties.put("lynse.http.api-key", cluster.apiKey());
-        if (cluster.jsonLimitMb() != null && !limitGiven.test("--json-limit-mb")) properties.put("lynse.http.json-limit", cluster.jsonLimitMb() + "MB");
-        if (cluster.payloadLimitMb() != null && !limitGiven.test("--payload-limit-mb")) {
+        if (cluster.jsonLimitMb() != null && !isExplicitlySet.test("--json-limit-mb")) properties.put("lynse.http.json-limit", cluster.jsonLimitMb() + "MB");
+        if (cluster.payloadLimitMb() != null && !isExplicitlySet.test("--payload-limit-mb")) {
             properties.put("lynse.http.payload-limit", cluster.payloadLimitMb() + "MB");
         }
         return properties;
@@ -178,12 +178,12 @@ public final class CoordinatorOptions {
         return Duration.ofMillis(Math.round(seconds * 1000));
     }
 
-    private static String reachable(String host) {
+    private static String advertisedHost(String host) {
         if (host.equals("0.0.0.0") || host.equals("::")) return "127.0.0.1";
         return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    private static <T> T first(@Nullable T given, @Nullable T filed, T otherwise) {
-        return given != null ? given : Objects.requireNonNullElse(filed, otherwise);
+    private static <T> T firstNonNull(@Nullable T explicit, @Nullable T fromFile, T fallback) {
+        return explicit != null ? explicit : Objects.requireNonNullElse(fromFile, fallback);
     }
 }

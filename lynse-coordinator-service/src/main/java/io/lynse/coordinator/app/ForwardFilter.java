@@ -1,14 +1,14 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.lease.LeaseKeeper;
+import io.lynse.coordinator.lease.LeaseController;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.ForwardPolicy.Decision;
 import io.lynse.coordinator.peer.Forwarder;
-import io.lynse.coordinator.peer.OpenRequest;
+import io.lynse.coordinator.peer.RequiredCollectionRequest;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.codec.TextRefusal;
+import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.metadata.ClusterImage;
@@ -40,32 +40,32 @@ final class ForwardFilter implements Filter {
     /** How long a forwarded response waits for the local image to reflect the change. The usual wait is the time for a metadata change to reach a coordinator. */
     private static final Duration IMAGE_WAIT = Duration.ofSeconds(2);
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration BACKOFF = Duration.ofMillis(100);
 
     /** Control requests are small: a few names and settings. */
     private static final int BODY_MAX = 16 << 20;
 
-    private static final List<String> SENT_ON = List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key");
-    private static final List<String> BROUGHT_BACK = List.of("Content-Type", "Retry-After", "WWW-Authenticate");
+    private static final List<String> FORWARDED_HEADERS = List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key");
+    private static final List<String> RELAYED_HEADERS = List.of("Content-Type", "Retry-After", "WWW-Authenticate");
 
-    private final LeaseKeeper lease;
+    private final LeaseController lease;
     private final MetadataAuthority authority;
     private final String self;
-    private final Duration requestMax;
-    private final SSLContext trust;
+    private final Duration requestTimeout;
+    private final SSLContext sslContext;
 
     /**
      * Creates the filter.
      *
      * @param self this coordinator's address
-     * @param trust verifies the leader's TLS certificate
+     * @param sslContext verifies the leader's TLS certificate
      */
-    ForwardFilter(LeaseKeeper lease, MetadataAuthority authority, String self, Duration requestMax, SSLContext trust) {
+    ForwardFilter(LeaseController lease, MetadataAuthority authority, String self, Duration requestTimeout, SSLContext sslContext) {
         this.lease = lease;
         this.authority = authority;
         this.self = self;
-        this.requestMax = requestMax;
-        this.trust = trust;
+        this.requestTimeout = requestTimeout;
+        this.sslContext = sslContext;
     }
 
     @Override
@@ -76,35 +76,35 @@ final class ForwardFilter implements Filter {
             chain.doFilter(in, out);
             return;
         }
-        if (lease.leads().isPresent()) {
-            answer(in, out, chain);
+        if (lease.heldLease().isPresent()) {
+            handleLocally(in, out, chain);
             return;
         }
-        boolean here;
+        boolean local;
         byte[] body;
         try {
-            body = body(in);
-            here = in.getRequestURI().equals(OpenRequest.PATH) && OpenRequest.onlyOpens(body, authority.image()) || !isAnsweredElsewhere(in, out, body);
-        } catch (LynseException | TextRefusal refused) {
-            HttpErrors.write(in, out, refused);
+            body = readBody(in);
+            local = in.getRequestURI().equals(RequiredCollectionRequest.PATH) && RequiredCollectionRequest.onlyOpens(body, authority.image()) || !tryForward(in, out, body);
+        } catch (LynseException | PlainTextRejection rejected) {
+            HttpErrors.write(in, out, rejected);
             return;
         }
-        if (here) answer(new BufferedRequest(in, body), out, chain);
+        if (local) handleLocally(new BufferedRequest(in, body), out, chain);
     }
 
     /** Handles a request on this coordinator. The response to a forwarded request carries the metadata version that includes its changes. */
-    private void answer(HttpServletRequest in, HttpServletResponse out, FilterChain chain) throws IOException, ServletException {
+    private void handleLocally(HttpServletRequest in, HttpServletResponse out, FilterChain chain) throws IOException, ServletException {
         if (in.getHeader(ForwardPolicy.PROXIED) == null) {
             chain.doFilter(in, out);
             return;
         }
-        var answer = new ContentCachingResponseWrapper(out);
-        chain.doFilter(in, answer);
+        var buffered = new ContentCachingResponseWrapper(out);
+        chain.doFilter(in, buffered);
         out.setHeader(ForwardPolicy.META_EPOCH, Long.toString(authority.image().metaEpoch()));
-        answer.copyBodyToResponse();
+        buffered.copyBodyToResponse();
     }
 
-    private static byte[] body(HttpServletRequest in) throws IOException {
+    private static byte[] readBody(HttpServletRequest in) throws IOException {
         // Memory is counted while the body is read, because a few kilobytes of gzip can expand to the limit.
         InputStream stream = in.getInputStream();
         var body = new ByteArrayOutputStream();
@@ -123,43 +123,43 @@ final class ForwardFilter implements Filter {
      *
      * @return false if the request was not forwarded, because this coordinator has become the leader or there is no leader
      */
-    private boolean isAnsweredElsewhere(HttpServletRequest in, HttpServletResponse out, byte[] body) throws IOException {
-        Deadline deadline = Deadline.after(requestMax);
+    private boolean tryForward(HttpServletRequest in, HttpServletResponse out, byte[] body) throws IOException {
+        Deadline deadline = Deadline.after(requestTimeout);
         Deadline wait = deadline.atMost(LEADER_WAIT);
         boolean proxied = in.getHeader(ForwardPolicy.PROXIED) != null;
         while (true) {
-            switch (ForwardPolicy.decide(self, lease.leads().isPresent(), lease.status().leader(), proxied)) {
-                case Decision.Here() -> {
+            switch (ForwardPolicy.decide(self, lease.heldLease().isPresent(), lease.status().leader(), proxied)) {
+                case Decision.HandleLocally() -> {
                     return false;
                 }
-                case Decision.Refused(LynseError error) -> {
-                    if (proxied) out.setHeader(ForwardPolicy.PROXIED, ForwardPolicy.NOT_DONE);
+                case Decision.Reject(LynseError error) -> {
+                    if (proxied) out.setHeader(ForwardPolicy.PROXIED, ForwardPolicy.NOT_EXECUTED);
                     throw new LynseException(error);
                 }
-                case Decision.ToLeader(String leader) -> {
-                    Optional<HttpResponse<byte[]>> answer = Forwarder.forward(leader, request(in, body), deadline, trust);
-                    if (answer.isPresent()) {
-                        awaitImage(answer.get().headers().firstValueAsLong(ForwardPolicy.META_EPOCH).orElse(0), deadline.atMost(IMAGE_WAIT));
-                        bringBack(answer.get(), out);
+                case Decision.Forward(String leader) -> {
+                    Optional<HttpResponse<byte[]>> response = Forwarder.forward(leader, request(in, body), deadline, sslContext);
+                    if (response.isPresent()) {
+                        awaitImage(response.get().headers().firstValueAsLong(ForwardPolicy.META_EPOCH).orElse(0), deadline.atMost(IMAGE_WAIT));
+                        relay(response.get(), out);
                         return true;
                     } // Otherwise retry: a new leader takes over when the old lease expires.
                 }
                 case Decision.NoLeader() -> {}
             }
             // Without a leader, handle the request locally. That rejects it, or reports an invalid argument.
-            if (wait.passed() || !paused()) return false;
+            if (wait.passed() || !backOff()) return false;
         }
     }
 
     /** Waits for the local image to reach a version. Otherwise the client's next request could see a dropped collection or miss a new one. */
     private void awaitImage(long metaEpoch, Deadline deadline) {
-        ClusterImage seen = authority.image();
-        while (seen.metaEpoch() < metaEpoch && !deadline.passed() && !Thread.currentThread().isInterrupted()) seen = authority.newerThan(seen, deadline);
+        ClusterImage image = authority.image();
+        while (image.metaEpoch() < metaEpoch && !deadline.passed() && !Thread.currentThread().isInterrupted()) image = authority.awaitNewer(image, deadline);
     }
 
     private static Forwarder.Request request(HttpServletRequest in, byte[] body) {
         var headers = new LinkedHashMap<String, String>();
-        for (String name : SENT_ON) {
+        for (String name : FORWARDED_HEADERS) {
             String value = in.getHeader(name);
             if (value != null) headers.put(name, value);
         }
@@ -167,16 +167,16 @@ final class ForwardFilter implements Filter {
         return new Forwarder.Request(in.getMethod(), in.getRequestURI() + (query == null ? "" : "?" + query), headers, body);
     }
 
-    private static void bringBack(HttpResponse<byte[]> answer, HttpServletResponse out) throws IOException {
-        out.setStatus(answer.statusCode());
-        for (String name : BROUGHT_BACK) answer.headers().firstValue(name).ifPresent(value -> out.setHeader(name, value));
-        out.setContentLength(answer.body().length);
-        out.getOutputStream().write(answer.body());
+    private static void relay(HttpResponse<byte[]> response, HttpServletResponse out) throws IOException {
+        out.setStatus(response.statusCode());
+        for (String name : RELAYED_HEADERS) response.headers().firstValue(name).ifPresent(value -> out.setHeader(name, value));
+        out.setContentLength(response.body().length);
+        out.getOutputStream().write(response.body());
     }
 
-    private static boolean paused() {
+    private static boolean backOff() {
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(BACKOFF);
             return true;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -1,10 +1,10 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.failover.ForcedPromotion;
-import io.lynse.coordinator.operate.ForcedPromoter;
-import io.lynse.coordinator.operate.GroupMembers;
-import io.lynse.coordinator.operate.MovedMembers;
-import io.lynse.coordinator.operate.PlannedSwitchover;
+import io.lynse.coordinator.operate.ForcePromotionService;
+import io.lynse.coordinator.operate.ReplicaService;
+import io.lynse.coordinator.operate.AddressChangeService;
+import io.lynse.coordinator.operate.SwitchoverService;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
@@ -24,15 +24,15 @@ import org.springframework.web.bind.annotation.PostMapping;
 @Controller
 final class MemberController {
 
-    private final PlannedSwitchover switchovers;
-    private final GroupMembers members;
-    private final MovedMembers moved;
-    private final ForcedPromoter promoter;
+    private final SwitchoverService switchovers;
+    private final ReplicaService members;
+    private final AddressChangeService addressChanges;
+    private final ForcePromotionService promoter;
 
-    MemberController(PlannedSwitchover switchovers, GroupMembers members, MovedMembers moved, ForcedPromoter promoter) {
+    MemberController(SwitchoverService switchovers, ReplicaService members, AddressChangeService addressChanges, ForcePromotionService promoter) {
         this.switchovers = switchovers;
         this.members = members;
-        this.moved = moved;
+        this.addressChanges = addressChanges;
         this.promoter = promoter;
     }
 
@@ -40,98 +40,98 @@ final class MemberController {
     @PostMapping("/cluster/switchover")
     Envelope switchover(JsonObject body, Deadline deadline) {
         ShardGroupId group = group(body, "to");
-        String named = body.textOrNull("to");
-        NodeAddress to = named == null ? null : Operation.address("to", named);
-        return audited("switchover", asked(group, "to", to == null ? "" : to), () -> switchovers.run(group, to, deadline));
+        String target = body.textOrNull("to");
+        NodeAddress to = target == null ? null : AuditedOperation.address("to", target);
+        return audited("switchover", auditFields(group, "to", to == null ? "" : to), () -> switchovers.run(group, to, deadline));
     }
 
     /** Adds the empty node {@code uri} to {@code group} as a stale replica. It joins the in-sync set automatically, after the response. */
     @PostMapping("/cluster/add-replica")
     Envelope addReplica(JsonObject body, Deadline deadline) {
-        return onReplica("add_replica", body, deadline, members::add);
+        return changeReplica("add_replica", body, deadline, members::add);
     }
 
     /** Removes the replica {@code uri} from {@code group}. */
     @PostMapping("/cluster/remove-replica")
     Envelope removeReplica(JsonObject body, Deadline deadline) {
-        return onReplica("remove_replica", body, deadline, members::remove);
+        return changeReplica("remove_replica", body, deadline, members::remove);
     }
 
     /** Removes the replica {@code uri} from the in-sync set of {@code group}. It rejoins as soon as it has caught up. */
     @PostMapping("/cluster/mark-stale")
     Envelope markStale(JsonObject body, Deadline deadline) {
-        return onReplica("mark_stale", body, deadline, members::markStale);
+        return changeReplica("mark_stale", body, deadline, members::markStale);
     }
 
     /** Rebuilds the replica {@code uri} of {@code group}. Responds when the replica is marked for rebuild. It then rebuilds and rejoins the in-sync set automatically. */
     @PostMapping("/cluster/rebuild")
     Envelope rebuild(JsonObject body, Deadline deadline) {
-        return onReplica("rebuild", body, deadline, members::rebuild);
+        return changeReplica("rebuild", body, deadline, members::rebuild);
     }
 
     /** Changes the address of a member of {@code group}. The member must respond at {@code to} and no longer at {@code from}. */
     @PostMapping("/cluster/move")
     Envelope move(JsonObject body, Deadline deadline) {
         ShardGroupId group = group(body, "from", "to");
-        NodeAddress from = Operation.address("from", body.text("from"));
-        NodeAddress to = Operation.address("to", body.text("to"));
-        return audited("move", asked(group, "from", from, "to", to), () -> moved.move(group, from, to, deadline));
+        NodeAddress from = AuditedOperation.address("from", body.text("from"));
+        NodeAddress to = AuditedOperation.address("to", body.text("to"));
+        return audited("move", auditFields(group, "from", from, "to", to), () -> addressChanges.move(group, from, to, deadline));
     }
 
     /** Forces the promotion of {@code to} in {@code group}; requires {@code accept_data_loss}. The response lists the members that have not confirmed the new epoch. */
     @PostMapping("/cluster/force-promote")
     Envelope forcePromote(JsonObject body, Deadline deadline) {
         ShardGroupId group = group(body, "to", "accept_data_loss");
-        NodeAddress to = Operation.address("to", body.text("to"));
-        boolean accepted = body.flag("accept_data_loss", false);
-        ForcedPromotion done = Operation.audited("force_promote", asked(group, "to", to, "accept_data_loss", accepted), () -> promoter.run(group, to, accepted, deadline));
-        Operation.audit("force_promote", asked(group, "to", to), done.audit());
+        NodeAddress to = AuditedOperation.address("to", body.text("to"));
+        boolean acceptDataLoss = body.flag("accept_data_loss", false);
+        ForcedPromotion promotion = AuditedOperation.audited("force_promote", auditFields(group, "to", to, "accept_data_loss", acceptDataLoss), () -> promoter.run(group, to, acceptDataLoss, deadline));
+        AuditedOperation.audit("force_promote", auditFields(group, "to", to), promotion.auditSummary());
         return Envelope.of()
                 .with("group", group.value())
-                .with("primary", done.primary().uri())
-                .with("primary_epoch", done.epoch().value())
-                .with("unconfirmed", done.unconfirmed().stream().map(MemberImage::uri).toList());
+                .with("primary", promotion.primary().uri())
+                .with("primary_epoch", promotion.epoch().value())
+                .with("unconfirmed", promotion.unconfirmed().stream().map(MemberImage::uri).toList());
     }
 
-    private interface OnReplica {
+    private interface ReplicaChange {
         ShardGroupImage run(ShardGroupId group, NodeAddress node, Deadline deadline);
     }
 
-    private static Envelope onReplica(String action, JsonObject body, Deadline deadline, OnReplica change) {
+    private static Envelope changeReplica(String action, JsonObject body, Deadline deadline, ReplicaChange change) {
         ShardGroupId group = group(body, "uri");
-        NodeAddress node = Operation.address("uri", body.text("uri"));
-        return audited(action, asked(group, "uri", node), () -> change.run(group, node, deadline));
+        NodeAddress node = AuditedOperation.address("uri", body.text("uri"));
+        return audited(action, auditFields(group, "uri", node), () -> change.run(group, node, deadline));
     }
 
     /**
      * Reads the {@code group} field and rejects unknown fields.
      *
-     * @param more the other fields that the body may have
+     * @param otherFields the other fields that the body may have
      */
-    private static ShardGroupId group(JsonObject body, String... more) {
-        body.allowOnly(Stream.concat(Stream.of("group"), Stream.of(more)).toArray(String[]::new));
-        return Operation.group("group", body.text("group"));
+    private static ShardGroupId group(JsonObject body, String... otherFields) {
+        body.allowOnly(Stream.concat(Stream.of("group"), Stream.of(otherFields)).toArray(String[]::new));
+        return AuditedOperation.group("group", body.text("group"));
     }
 
-    private static Map<String, Object> asked(ShardGroupId group, Object... more) {
-        var asked = new LinkedHashMap<String, Object>(Map.of("group", group));
-        for (int i = 0; i < more.length; i += 2) asked.put((String) more[i], more[i + 1]);
-        return asked;
+    private static Map<String, Object> auditFields(ShardGroupId group, Object... keysAndValues) {
+        var fields = new LinkedHashMap<String, Object>(Map.of("group", group));
+        for (int i = 0; i < keysAndValues.length; i += 2) fields.put((String) keysAndValues[i], keysAndValues[i + 1]);
+        return fields;
     }
 
-    private static Envelope audited(String action, Map<String, Object> asked, Supplier<ShardGroupImage> change) {
-        return shown(Operation.audited(action, asked, change));
+    private static Envelope audited(String action, Map<String, Object> fields, Supplier<ShardGroupImage> change) {
+        return toJson(AuditedOperation.audited(action, fields, change));
     }
 
-    private static Envelope shown(ShardGroupImage group) {
+    private static Envelope toJson(ShardGroupImage group) {
         return Envelope.of()
                 .with("group", group.id().value())
                 .with("primary", group.primary().uri())
                 .with("primary_epoch", group.epoch().value())
-                .with("replicas", group.replicas().stream().map(MemberController::shown).toList());
+                .with("replicas", group.replicas().stream().map(MemberController::toJson).toList());
     }
 
-    private static Map<String, Object> shown(ReplicaImage replica) {
+    private static Map<String, Object> toJson(ReplicaImage replica) {
         return Map.of("uri", replica.member().uri(), "state", replica.state().text());
     }
 }

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.operate.ActiveMinimum;
+import io.lynse.coordinator.operate.MinActiveMembersService;
 import io.lynse.coordinator.operate.GroupService;
-import io.lynse.coordinator.owners.OwnerKeeper;
+import io.lynse.coordinator.owners.OwnerController;
 import io.lynse.coordinator.owners.OwnersStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
@@ -21,13 +21,13 @@ import org.springframework.web.bind.annotation.PostMapping;
 @Controller
 final class OperatorController {
 
-    private static final String MINIMUM = "min_active_members";
+    private static final String MIN_ACTIVE_MEMBERS = "min_active_members";
 
-    private final OwnerKeeper owners;
+    private final OwnerController owners;
     private final GroupService groups;
-    private final ActiveMinimum minimum;
+    private final MinActiveMembersService minimum;
 
-    OperatorController(OwnerKeeper owners, GroupService groups, ActiveMinimum minimum) {
+    OperatorController(OwnerController owners, GroupService groups, MinActiveMembersService minimum) {
         this.owners = owners;
         this.groups = groups;
         this.minimum = minimum;
@@ -37,19 +37,19 @@ final class OperatorController {
     @PostMapping("/cluster/change-owners")
     Envelope changeOwners(JsonObject body, Deadline deadline) {
         body.allowOnly("owners");
-        List<NodeAddress> wanted = Operation.addresses("owners", body.texts("owners"));
-        OwnersStatus now = Operation.audited("change_owners", Map.of("owners", wanted), () -> owners.change(wanted, deadline));
-        return Envelope.of().with("owners", now.owners().stream().map(OwnersStatus.Seen::uri).toList());
+        List<NodeAddress> wanted = AuditedOperation.addresses("owners", body.texts("owners"));
+        OwnersStatus status = AuditedOperation.audited("change_owners", Map.of("owners", wanted), () -> owners.change(wanted, deadline));
+        return Envelope.of().with("owners", status.owners().stream().map(OwnersStatus.OwnerInfo::uri).toList());
     }
 
     /** Adds a shard group with {@code name}, {@code primary} and {@code replicas} as in cluster.json. Responds when the group is in the metadata. Its nodes join at the next probe. */
     @PostMapping("/cluster/add-group")
     Envelope addGroup(JsonObject body, Deadline deadline) {
         body.allowOnly("name", "primary", "replicas");
-        ShardGroupId name = Operation.group("name", body.text("name"));
-        NodeAddress primary = Operation.address("primary", body.text("primary"));
-        List<NodeAddress> replicas = body.raw("replicas") == null ? List.of() : Operation.addresses("replicas", body.texts("replicas"));
-        ShardGroupImage added = Operation.audited(
+        ShardGroupId name = AuditedOperation.group("name", body.text("name"));
+        NodeAddress primary = AuditedOperation.address("primary", body.text("primary"));
+        List<NodeAddress> replicas = body.raw("replicas") == null ? List.of() : AuditedOperation.addresses("replicas", body.texts("replicas"));
+        ShardGroupImage added = AuditedOperation.audited(
                 "add_group", Map.of("group", name, "primary", primary, "replicas", replicas), () -> groups.add(name, primary, replicas, deadline));
         return Envelope.of().with("name", name.value()).with("primary", added.primary().uri())
                 .with("replicas", added.replicas().stream().map(replica -> replica.member().uri()).toList())
@@ -59,19 +59,19 @@ final class OperatorController {
     /** Sets {@code min_active_members}. The response lists the primaries that have not confirmed the new value yet. */
     @PostMapping("/cluster/set-min-active-members")
     Envelope setMinActiveMembers(JsonObject body, Deadline deadline) {
-        body.allowOnly(MINIMUM);
+        body.allowOnly(MIN_ACTIVE_MEMBERS);
         int members = minActiveMembers(body);
-        Map<String, Object> asked = Map.of(MINIMUM, members);
-        ActiveMinimum.Changed done = Operation.audited("set_min_active_members", asked, () -> minimum.change(members, deadline));
-        if (!done.unconfirmed().isEmpty()) Operation.audit("set_min_active_members", asked, "not confirmed yet by " + String.join(", ", done.unconfirmed()));
-        return Envelope.of().with(MINIMUM, done.minActiveMembers()).with("unconfirmed", done.unconfirmed());
+        Map<String, Object> fields = Map.of(MIN_ACTIVE_MEMBERS, members);
+        MinActiveMembersService.Result result = AuditedOperation.audited("set_min_active_members", fields, () -> minimum.change(members, deadline));
+        if (!result.unconfirmed().isEmpty()) AuditedOperation.audit("set_min_active_members", fields, "not confirmed yet by " + String.join(", ", result.unconfirmed()));
+        return Envelope.of().with(MIN_ACTIVE_MEMBERS, result.minActiveMembers()).with("unconfirmed", result.unconfirmed());
     }
 
     private static int minActiveMembers(JsonObject body) {
-        body.require(MINIMUM);
-        boolean isNegative = body.raw(MINIMUM) instanceof Long number && number < 0; // natural() would reject it without naming the field
-        int members = isNegative ? 0 : body.natural(MINIMUM, 0);
-        if (members < 1) throw new LynseException(LynseError.invalid(MINIMUM, MINIMUM + " must be at least 1: " + body.raw(MINIMUM)));
+        body.require(MIN_ACTIVE_MEMBERS);
+        boolean isNegative = body.raw(MIN_ACTIVE_MEMBERS) instanceof Long number && number < 0; // natural() would reject it without naming the field
+        int members = isNegative ? 0 : body.nonNegativeInt(MIN_ACTIVE_MEMBERS, 0);
+        if (members < 1) throw new LynseException(LynseError.invalid(MIN_ACTIVE_MEMBERS, MIN_ACTIVE_MEMBERS + " must be at least 1: " + body.raw(MIN_ACTIVE_MEMBERS)));
         return members;
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.health.Heartbeat;
+import io.lynse.coordinator.health.MonitorScheduler;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.peer.PeerJson;
@@ -19,20 +19,20 @@ final class PeerController {
     /** The largest message lists the members of one group. */
     private static final int BODY_MAX = 64 * 1024;
 
-    private final Heartbeat heartbeat;
+    private final MonitorScheduler monitors;
     private final CoordinatorKeys keys;
 
-    PeerController(Heartbeat heartbeat, CoordinatorKeys keys) {
-        this.heartbeat = heartbeat;
+    PeerController(MonitorScheduler monitors, CoordinatorKeys keys) {
+        this.monitors = monitors;
         this.keys = keys;
     }
 
     @PostMapping(HttpPeers.PATH)
-    void hear(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        if (!keys.proves(request.getHeader(CoordinatorKeys.HEADER))) throw new LynseException(new LynseError.Unauthorized("this route accepts only coordinators of this cluster; check --shard-api-key"));
+    void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        if (!keys.accepts(request.getHeader(CoordinatorKeys.HEADER))) throw new LynseException(new LynseError.Unauthorized("this route accepts only coordinators of this cluster; check --shard-api-key"));
         byte[] body = request.getInputStream().readNBytes(BODY_MAX + 1);
         if (body.length > BODY_MAX) throw new LynseException(new LynseError.PayloadTooLarge(body.length, BODY_MAX));
-        heartbeat.hear(PeerJson.message(body));
+        monitors.onPeerMessage(PeerJson.decode(body));
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);
     }
 }

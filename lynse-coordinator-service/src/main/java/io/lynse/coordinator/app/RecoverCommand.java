@@ -29,14 +29,14 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class RecoverCommand implements Callable<Integer> {
 
-    private static final Duration AGREE_MAX = Duration.ofSeconds(60);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
     @Option(names = "--from-cache", required = true, description = "recover from the --cluster-state file; metadata changes that it lacks are lost")
     @SuppressWarnings("UnusedVariable") // a required flag; its value is not used
     private boolean fromCache;
 
     @Option(names = "--confirm-cluster", paramLabel = "ID", description = "id of the cluster to recover; without it, the command only prints the id")
-    private @Nullable String confirmed;
+    private @Nullable String confirmedClusterId;
 
     @Mixin
     final ServeOptions serve = new ServeOptions();
@@ -56,8 +56,8 @@ final class RecoverCommand implements Callable<Integer> {
             ClusterConfig cluster = options.cluster(environment);
             recover(cluster, options.settings(cluster, serve, environment));
             return 0;
-        } catch (ConfigException wrong) {
-            System.err.println("lynse metadata recover: " + wrong.getMessage());
+        } catch (ConfigException invalid) {
+            System.err.println("lynse metadata recover: " + invalid.getMessage());
             return 1;
         }
     }
@@ -66,17 +66,17 @@ final class RecoverCommand implements Callable<Integer> {
         try (StateFile cache = StateFile.open(settings.statePath()); ShardClients shards = ShardClients.overNetwork(settings.shardKeys().own(), serve.tls())) {
             ClusterImage cached = switch (cache.read()) {
                 case StateFile.Content.Image(ClusterImage image) -> image;
-                case StateFile.Content.Nothing _ -> throw new ConfigException("there is no cache at " + cache.path());
-                case StateFile.Content.Damaged(String what) -> throw new ConfigException("the cache at " + cache.path() + " is corrupt (" + what
+                case StateFile.Content.Missing _ -> throw new ConfigException("there is no cache at " + cache.path());
+                case StateFile.Content.Corrupt(String reason) -> throw new ConfigException("the cache at " + cache.path() + " is corrupt (" + reason
                         + "): use the cache of another coordinator, or restore it from a backup");
             };
-            if (!cached.clusterId().equals(confirmed)) {
+            if (!cached.clusterId().equals(confirmedClusterId)) {
                 throw new SettingsException("cache " + cache.path() + " belongs to cluster " + cached.clusterId() + ", at version " + cached.metaEpoch()
                         + ". To recreate the metadata on " + settings.owners() + ", add --confirm-cluster " + cached.clusterId());
             }
             UUID id = UUID.randomUUID();
             byte[] proposer = ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
-            new MetadataRecovery(cluster, settings.owners(), proposer, node -> shards.at(node.uri())).recover(cached, Deadline.after(AGREE_MAX));
+            new MetadataRecovery(cluster, settings.owners(), proposer, node -> shards.at(node.uri())).recover(cached, Deadline.after(RECOVERY_TIMEOUT));
             System.out.println("The metadata of cluster " + cached.clusterId() + " was recreated on " + settings.owners() + ". Start the coordinators.");
         }
     }

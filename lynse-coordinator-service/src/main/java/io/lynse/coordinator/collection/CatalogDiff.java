@@ -1,7 +1,7 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.shardclient.Entry;
-import io.lynse.coordinator.shardclient.Holdings;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
@@ -49,58 +49,58 @@ final class CatalogDiff {
      *
      * @param image must be read after the listing, so that a concurrently created collection is never mistaken for a dropped one
      */
-    static Comparison between(ClusterImage image, ShardGroupId group, Holdings there) {
-        List<CollectionId> unknown = there.collections().stream()
+    static Comparison between(ClusterImage image, ShardGroupId group, GroupCatalog actual) {
+        List<CollectionId> unknown = actual.collections().stream()
                 .map(CollectionInfo::id)
                 .filter(id -> id.value() >= image.nextCollectionId())
                 .sorted(Comparator.comparingLong(CollectionId::value))
                 .toList();
-        return unknown.isEmpty() ? new Comparison.Differs(repairs(image, group, there)) : new Comparison.MetadataIsOlder(unknown);
+        return unknown.isEmpty() ? new Comparison.Differs(repairs(image, group, actual)) : new Comparison.MetadataIsOlder(unknown);
     }
 
-    private static List<CatalogRepair> repairs(ClusterImage image, ShardGroupId group, Holdings there) {
+    private static List<CatalogRepair> repairs(ClusterImage image, ShardGroupId group, GroupCatalog actual) {
         var repairs = new ArrayList<CatalogRepair>();
         var stored = new HashMap<CollectionId, CollectionInfo>();
-        there.collections().forEach(info -> stored.put(info.id(), info));
+        actual.collections().forEach(info -> stored.put(info.id(), info));
         List<CollectionImage> declared = image.collections().values().stream()
                 .filter(collection -> collection.table().groups().contains(group))
                 .toList();
-        dropped(image, declared, there, stored.keySet(), repairs);
+        addDrops(image, declared, actual, stored.keySet(), repairs);
         for (String database : image.databases()) {
-            if (!there.databases().contains(database)) repairs.add(new CatalogRepair.CreateDatabase(database));
+            if (!actual.databases().contains(database)) repairs.add(new CatalogRepair.CreateDatabase(database));
         }
         for (CollectionImage collection : declared) {
             CollectionInfo info = stored.get(collection.id());
             if (info == null) repairs.add(new CatalogRepair.Create(collection));
-            else changed(collection, info, there.indexParameters().get(info.id()), repairs);
+            else addUpdates(collection, info, actual.indexParameters().get(info.id()), repairs);
         }
         return repairs;
     }
 
     /** Adds the drops. They must come first, because a new collection may reuse a dropped name. */
-    private static void dropped(
-            ClusterImage image, List<CollectionImage> declared, Holdings there, Set<CollectionId> stored, List<CatalogRepair> repairs) {
+    private static void addDrops(
+            ClusterImage image, List<CollectionImage> declared, GroupCatalog actual, Set<CollectionId> stored, List<CatalogRepair> repairs) {
         Set<CollectionId> known = declared.stream().map(CollectionImage::id).collect(Collectors.toSet());
         stored.stream()
                 .filter(id -> !known.contains(id))
                 .sorted(Comparator.comparingLong(CollectionId::value))
                 .forEach(id -> repairs.add(new CatalogRepair.Drop(id)));
-        for (String database : there.databases()) {
+        for (String database : actual.databases()) {
             if (!image.databases().contains(database)) repairs.add(new CatalogRepair.DropDatabase(database, image.nextCollectionId()));
         }
     }
 
-    private static void changed(
-            CollectionImage collection, CollectionInfo there, @Nullable IndexParameters parameters, List<CatalogRepair> repairs) {
-        if (!isIndexed(there, parameters, collection)) repairs.add(new CatalogRepair.SetIndex(collection));
+    private static void addUpdates(
+            CollectionImage collection, CollectionInfo actual, @Nullable IndexParameters parameters, List<CatalogRepair> repairs) {
+        if (!indexMatches(actual, parameters, collection)) repairs.add(new CatalogRepair.SetIndex(collection));
         String description = collection.description();
-        if (description != null && !description.equals(there.description())) repairs.add(new CatalogRepair.SetDescription(collection, description));
+        if (description != null && !description.equals(actual.description())) repairs.add(new CatalogRepair.SetDescription(collection, description));
     }
 
-    private static boolean isIndexed(CollectionInfo there, @Nullable IndexParameters parameters, CollectionImage wanted) {
+    private static boolean indexMatches(CollectionInfo actual, @Nullable IndexParameters parameters, CollectionImage wanted) {
         IndexMode mode = wanted.indexMode();
-        if (!Objects.equals(text(mode), text(there.indexMode()))) return false;
-        return mode == null || parameters == null || parameters.equals(Entry.indexParameters(wanted, mode));
+        if (!Objects.equals(text(mode), text(actual.indexMode()))) return false;
+        return mode == null || parameters == null || parameters.equals(OutgoingEntry.indexParameters(wanted, mode));
     }
 
     private static @Nullable String text(@Nullable IndexMode mode) {

@@ -11,9 +11,9 @@ public sealed interface CatalogRepair {
     /**
      * Drops a database.
      *
-     * @param below the next collection id when the drop was decided; collections with this id or a higher one are kept
+     * @param idLimit the next collection id when the drop was decided; collections with this id or a higher one are kept
      */
-    record DropDatabase(String database, long below) implements CatalogRepair {}
+    record DropDatabase(String database, long idLimit) implements CatalogRepair {}
 
     record Create(CollectionImage collection) implements CatalogRepair {}
 

@@ -1,10 +1,10 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.lease.LedCommands;
+import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.routing.Suspicions;
-import io.lynse.coordinator.shardclient.Entry;
+import io.lynse.coordinator.routing.FailureReports;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.IndexProgress;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -35,45 +35,45 @@ public final class CollectionService {
 
     private static final Logger log = LoggerFactory.getLogger(CollectionService.class);
 
-    private static final Duration PROPOSAL_MAX = Duration.ofSeconds(15);
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
 
     /** A dropped name is free as soon as the metadata commits the drop, so the request waits only briefly for unavailable groups. */
-    private static final Duration DROP_MAX = Duration.ofSeconds(5);
+    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration CHECKPOINT_MAX = Duration.ofMinutes(2);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(2);
 
     /** Bounds the time to notice that a node died during an index build. */
-    private static final Duration INDEX_ATTEMPT_MAX = Duration.ofSeconds(15);
+    private static final Duration INDEX_ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
     /** The part of an attempt's timeout that is reserved for the node's response. */
-    private static final Duration ANSWER_TIME = Duration.ofMillis(500);
+    private static final Duration RESPONSE_MARGIN = Duration.ofMillis(500);
 
     /** Appended to the error of a drop-and-create request that failed partway. */
-    private static final String IN_PART = "the operation was partly applied; a retry will first drop whatever exists by then";
+    private static final String PARTLY_APPLIED = "the operation was partly applied; a retry will first drop whatever exists by then";
 
     private final MetadataAuthority authority;
-    private final LedCommands commands;
-    private final Catalog catalog;
+    private final LeaderCommands commands;
+    private final CatalogLookup catalog;
     private final GroupCalls groups;
     private final SchemaCalls schema;
-    private final Function<ClusterImage, Optional<String>> older;
+    private final Function<ClusterImage, Optional<String>> outdatedReason;
     private final Supplier<byte[]> writeIds;
 
     /**
      * Creates the service.
      *
-     * @param older returns a reason if an image is older than the data in the shard groups
+     * @param outdatedReason returns a reason if an image is older than the data in the shard groups
      * @param writeIds supplies 16 random bytes
      */
     public CollectionService(
-            MetadataAuthority authority, LedCommands commands, Catalog catalog, GroupCalls groups, Suspicions suspicions,
-            Function<ClusterImage, Optional<String>> older, Supplier<byte[]> writeIds) {
-        this.older = older;
+            MetadataAuthority authority, LeaderCommands commands, CatalogLookup catalog, GroupCalls groups, FailureReports failureReports,
+            Function<ClusterImage, Optional<String>> outdatedReason, Supplier<byte[]> writeIds) {
+        this.outdatedReason = outdatedReason;
         this.authority = authority;
         this.commands = commands;
         this.catalog = catalog;
         this.groups = groups;
-        this.schema = new SchemaCalls(groups, suspicions);
+        this.schema = new SchemaCalls(groups, failureReports);
         this.writeIds = writeIds;
     }
 
@@ -81,50 +81,50 @@ public final class CollectionService {
         boolean dropped = dropIfExists && dropDatabase(database, deadline);
         try {
             LeaseEpoch lease = propose(new Command.CreateDatabase(database), deadline).lease();
-            recorded(() -> onAll(allGroups(), Entry.createDatabase(database), lease, deadline));
+            applyCommitted(() -> applyToGroups(allGroups(), OutgoingEntry.createDatabase(database), lease, deadline));
         } catch (LynseException failed) {
-            throw dropped || dropIfExists && authority.image().databases().contains(database) ? failed.after(IN_PART) : failed;
+            throw dropped || dropIfExists && authority.image().databases().contains(database) ? failed.afterCompletedStep(PARTLY_APPLIED) : failed;
         }
     }
 
     /** Drops a database and returns whether it existed. */
     public boolean dropDatabase(String database, Deadline deadline) {
         // Read the id limit before proposing. The entry may reach a group much later, when the database has been recreated with new collections. The next reconciliation drops any collection that is created between this read and the proposal.
-        long below = authority.image().nextCollectionId();
-        LedCommands.Decided dropped = propose(new Command.DropDatabase(database), deadline);
+        long idLimit = authority.image().nextCollectionId();
+        LeaderCommands.Result dropped = propose(new Command.DropDatabase(database), deadline);
         if (dropped.records().isEmpty()) return false;
-        drop(allGroups(), Entry.dropDatabase(database, below), dropped.lease(), deadline);
+        drop(allGroups(), OutgoingEntry.dropDatabase(database, idLimit), dropped.lease(), deadline);
         return true;
     }
 
     /** Opens or creates a collection. An existing collection keeps its stored settings. */
     public CollectionImage open(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         if (!dropIfExists) return open(name, spec, deadline);
-        spec.requirePossible(); // validate before the old collection is dropped
-        requireNewestMetadata(deadline);
+        spec.requireValid(); // validate before the old collection is dropped
+        requireCurrentMetadata(deadline);
         boolean dropped = drop(name, deadline);
         try {
             return open(name, spec, deadline);
         } catch (LynseException failed) {
-            throw dropped || authority.image().collection(name) != null ? failed.after(IN_PART) : failed;
+            throw dropped || authority.image().collection(name) != null ? failed.afterCompletedStep(PARTLY_APPLIED) : failed;
         }
     }
 
     private CollectionImage open(CollectionName name, CollectionSpec spec, Deadline deadline) {
         var existing = catalog.find(name);
-        if (existing.isPresent()) return opened(existing.get(), spec);
-        requireNewestMetadata(deadline);
+        if (existing.isPresent()) return checkElementType(existing.get(), spec);
+        requireCurrentMetadata(deadline);
         LeaseEpoch lease;
         try {
             // As in LynseDB, a collection that is created through a coordinator has an index from the start.
             lease = propose(new Command.DeclareCollection(name, spec, IndexMode.DEFAULT), deadline).lease();
         } catch (LynseException raced) {
             // Another client created the collection first, so open that one.
-            if (raced.error() instanceof LynseError.AlreadyExists) return opened(catalog.require(name), spec);
+            if (raced.error() instanceof LynseError.AlreadyExists) return checkElementType(catalog.require(name), spec);
             throw raced;
         }
         CollectionImage declared = catalog.require(name);
-        recorded(() -> onAll(declared.table().groups(), Entry.create(declared), lease, deadline));
+        applyCommitted(() -> applyToGroups(declared.table().groups(), OutgoingEntry.create(declared), lease, deadline));
         return declared;
     }
 
@@ -133,14 +133,14 @@ public final class CollectionService {
      *
      * @throws LynseException Conflict if it is older, because the next collection id may already be in use
      */
-    private void requireNewestMetadata(Deadline deadline) {
-        if (older.apply(authority.image()).isEmpty()) return; // the local image may lag, so confirm before rejecting
-        older.apply(authority.confirmed(deadline)).ifPresent(why -> {
-            throw new LynseException(new LynseError.Conflict("cannot create a collection: " + why));
+    private void requireCurrentMetadata(Deadline deadline) {
+        if (outdatedReason.apply(authority.image()).isEmpty()) return; // the local image may lag, so confirm before rejecting
+        outdatedReason.apply(authority.confirmedImage(deadline)).ifPresent(reason -> {
+            throw new LynseException(new LynseError.Conflict("cannot create a collection: " + reason));
         });
     }
 
-    private static CollectionImage opened(CollectionImage existing, CollectionSpec spec) {
+    private static CollectionImage checkElementType(CollectionImage existing, CollectionSpec spec) {
         if (existing.elementType() == spec.elementType()) return existing;
         throw new LynseException(LynseError.invalid("dtypes", "Invalid argument: collection " + existing.name().collection() + " stores "
                 + existing.elementType().text() + ", not " + spec.elementType().text()));
@@ -155,21 +155,21 @@ public final class CollectionService {
         var existing = catalog.find(name);
         if (existing.isEmpty()) return false;
         LeaseEpoch lease = propose(new Command.DropCollection(name), deadline).lease();
-        drop(existing.get().table().groups(), Entry.drop(existing.get().id()), lease, deadline);
+        drop(existing.get().table().groups(), OutgoingEntry.drop(existing.get().id()), lease, deadline);
         return true;
     }
 
-    private void drop(List<ShardGroupId> targets, Entry entry, LeaseEpoch lease, Deadline deadline) {
+    private void drop(List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
         try {
-            onAll(targets, entry, lease, deadline.atMost(DROP_MAX));
-        } catch (LynseException away) {
-            log.atWarn().addKeyValue("entry", entry.name()).addKeyValue("reason", away.error().message()).log("drop not applied on a shard group; it will be applied when the group is available");
+            applyToGroups(targets, entry, lease, deadline.atMost(DROP_TIMEOUT));
+        } catch (LynseException unavailable) {
+            log.atWarn().addKeyValue("entry", entry.name()).addKeyValue("reason", unavailable.error().message()).log("drop not applied on a shard group; it will be applied when the group is available");
         }
     }
 
     public void updateDescription(CollectionImage collection, String description, Deadline deadline) {
         LeaseEpoch lease = propose(new Command.UpdateDescription(collection.id(), description), deadline).lease();
-        recorded(() -> onAll(collection.table().groups(), Entry.setDescription(collection.id(), description), lease, deadline));
+        applyCommitted(() -> applyToGroups(collection.table().groups(), OutgoingEntry.setDescription(collection.id(), description), lease, deadline));
     }
 
     /**
@@ -181,29 +181,29 @@ public final class CollectionService {
     public void setIndex(CollectionImage collection, @Nullable IndexMode mode, String parameters, Deadline deadline) {
         LeaseEpoch lease = propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
         CollectionImage changed = catalog.require(collection.name());
-        recorded(() -> onAll(changed.table().groups(), Entry.setIndex(changed), lease, deadline));
-        if (mode != null && mode.approximate()) groups.all(changed.table().groups(), group -> awaitIndex(group, changed, deadline));
+        applyCommitted(() -> applyToGroups(changed.table().groups(), OutgoingEntry.setIndex(changed), lease, deadline));
+        if (mode != null && mode.approximate()) groups.allOrThrow(changed.table().groups(), group -> awaitIndex(group, changed, deadline));
     }
 
-    private static void recorded(Runnable onGroups) {
+    private static void applyCommitted(Runnable onGroups) {
         try {
             onGroups.run();
         } catch (LynseException failed) {
-            throw failed.after("the change is committed to the metadata and will be applied to the remaining shard groups automatically");
+            throw failed.afterCompletedStep("the change is committed to the metadata and will be applied to the remaining shard groups automatically");
         }
     }
 
     private boolean awaitIndex(ShardGroupId group, CollectionImage collection, Deadline deadline) {
         while (true) {
-            IndexProgress progress = groups.onPrimary(group, INDEX_ATTEMPT_MAX, deadline, (node, fence, attempt) -> {
-                Duration wait = Duration.ofNanos(Math.max(0, attempt.remainingNanos() - ANSWER_TIME.toNanos()));
+            IndexProgress progress = groups.onPrimary(group, INDEX_ATTEMPT_TIMEOUT, deadline, (node, fence, attempt) -> {
+                Duration wait = Duration.ofNanos(Math.max(0, attempt.remainingNanos() - RESPONSE_MARGIN.toNanos()));
                 return node.awaitIndex(fence, collection.id(), wait, attempt);
             });
             if (progress.failed()) {
                 throw new LynseException(new LynseError.Conflict("shard group " + group + ": the index build failed, so searches remain exact: " + progress.state()));
             }
             if (!progress.building()) return true;
-            if (deadline.remainingNanos() <= 2 * ANSWER_TIME.toNanos()) {
+            if (deadline.remainingNanos() <= 2 * RESPONSE_MARGIN.toNanos()) {
                 throw new LynseException(new LynseError.OutcomeUnknown("shard group " + group + ": the index is not built yet (" + progress.state()
                         + "); the build continues in the background"));
             }
@@ -212,27 +212,27 @@ public final class CollectionService {
 
     /** Compacts the collection on all its groups and returns the total number of rows removed. */
     public long compact(CollectionImage collection, Deadline deadline) {
-        return schema.compact(collection.table().groups(), Entry.compact(collection.id(), writeIds.get()), deadline);
+        return schema.compact(collection.table().groups(), OutgoingEntry.compact(collection.id(), writeIds.get()), deadline);
     }
 
     /** Makes every primary write a checkpoint, so that acknowledged rows are durable in segments as well as in the log. */
     public void checkpoint(CollectionImage collection, Deadline deadline) {
-        groups.all(collection.table().groups(), group -> groups.onPrimary(group, CHECKPOINT_MAX, deadline, (node, fence, attempt) -> {
+        groups.allOrThrow(collection.table().groups(), group -> groups.onPrimary(group, CHECKPOINT_TIMEOUT, deadline, (node, fence, attempt) -> {
             node.checkpoint(fence, collection.id(), attempt);
             return true;
         }));
     }
 
-    private void onAll(List<ShardGroupId> targets, Entry entry, LeaseEpoch lease, Deadline deadline) {
+    private void applyToGroups(List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
         try {
-            schema.onAll(targets, entry, lease, deadline);
+            schema.applyToAll(targets, entry, lease, deadline);
         } catch (LynseException failed) {
-            throw commands.told(failed, lease);
+            throw commands.translateFailure(failed, lease);
         }
     }
 
-    private LedCommands.Decided propose(Command command, Deadline deadline) {
-        return commands.propose(command, deadline.atMost(PROPOSAL_MAX));
+    private LeaderCommands.Result propose(Command command, Deadline deadline) {
+        return commands.propose(command, deadline.atMost(PROPOSAL_TIMEOUT));
     }
 
     private List<ShardGroupId> allGroups() {

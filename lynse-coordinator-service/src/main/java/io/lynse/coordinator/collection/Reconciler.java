@@ -5,8 +5,8 @@ import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.MetadataRecovery;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.routing.Suspicions;
-import io.lynse.coordinator.shardclient.Entry;
+import io.lynse.coordinator.routing.FailureReports;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
@@ -24,19 +24,19 @@ public final class Reconciler implements Consumer<ShardGroupId> {
 
     private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
 
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
-    private static final Duration WHOLE_MAX = Duration.ofSeconds(30);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(30);
 
     private final MetadataAuthority authority;
     private final Leadership leadership;
     private final GroupCalls groups;
     private final SchemaCalls schema;
 
-    public Reconciler(MetadataAuthority authority, Leadership leadership, GroupCalls groups, Suspicions suspicions) {
+    public Reconciler(MetadataAuthority authority, Leadership leadership, GroupCalls groups, FailureReports failureReports) {
         this.authority = authority;
         this.leadership = leadership;
         this.groups = groups;
-        this.schema = new SchemaCalls(groups, suspicions);
+        this.schema = new SchemaCalls(groups, failureReports);
     }
 
     /**
@@ -46,25 +46,25 @@ public final class Reconciler implements Consumer<ShardGroupId> {
      */
     @Override
     public void accept(ShardGroupId group) {
-        Deadline deadline = Deadline.after(WHOLE_MAX);
+        Deadline deadline = Deadline.after(TOTAL_TIMEOUT);
         // Use one lease epoch throughout, so that a listing from one epoch is never acted on in a later one.
-        LeaseEpoch lease = leadership.leads().orElseThrow(() -> new LynseException(leadership.noLeader()));
+        LeaseEpoch lease = leadership.heldLease().orElseThrow(() -> new LynseException(leadership.noLeaderError()));
         var reconciliation = new Reconciliation(group);
         while (true) {
             switch (reconciliation.next()) {
-                case Step.ListHoldings() -> reconciliation.listed(groups.onPrimary(group, ATTEMPT_MAX, deadline, (node, fence, attempt) -> node.list(fence.under(lease), attempt)));
-                case Step.ConfirmImage() -> reconciliation.confirmed(authority.confirmed(deadline));
+                case Step.ListCatalog() -> reconciliation.onListed(groups.onPrimary(group, ATTEMPT_TIMEOUT, deadline, (node, fence, attempt) -> node.listCollections(fence.withLease(lease), attempt)));
+                case Step.ConfirmImage() -> reconciliation.onImageConfirmed(authority.confirmedImage(deadline));
                 case Step.Repair(var repairs) -> {
                     log.atInfo().addKeyValue("group", group).addKeyValue("repairs", CatalogDiff.counts(repairs)).log("catalog reconciled");
                     repair(group, repairs, lease, deadline);
-                    reconciliation.repaired();
+                    reconciliation.onRepaired();
                 }
                 case Step.Done() -> {
                     return;
                 }
                 case Step.MetadataIsOlder(var unknown) -> throw new LynseException(new LynseError.Conflict(
                         "the cluster's metadata is older than shard group " + group + ", which holds collections " + unknown
-                                + " that the metadata does not know; the group was left unchanged: " + MetadataRecovery.PUT_BACK));
+                                + " that the metadata does not know; the group was left unchanged: " + MetadataRecovery.ROLLBACK_ADVICE));
             }
         }
     }
@@ -75,34 +75,34 @@ public final class Reconciler implements Consumer<ShardGroupId> {
      * @throws LynseException the first permanent rejection, after all other repairs have been applied
      */
     private void repair(ShardGroupId group, List<CatalogRepair> repairs, LeaseEpoch lease, Deadline deadline) {
-        LynseException first = null;
+        LynseException firstRejection = null;
         for (CatalogRepair repair : repairs) {
             // A new leader may have changed the group since. The group also rejects this repair once it has seen the new lease epoch.
-            if (!leadership.leads().equals(Optional.of(lease))) throw new LynseException(leadership.noLeader());
+            if (!leadership.heldLease().equals(Optional.of(lease))) throw new LynseException(leadership.noLeaderError());
             try {
                 schema.repair(group, entry(repair), lease, deadline);
             } catch (LynseException failed) {
                 if (failed.error() instanceof LynseError.NotFound) return; // the listing is outdated; the next round lists again
-                if (!isForGood(failed.error())) throw failed;
+                if (!isPermanent(failed.error())) throw failed;
                 log.atWarn().addKeyValue("group", group).addKeyValue("repair", repair).addKeyValue("reason", failed.getMessage()).log("catalog repair rejected");
-                if (first == null) first = failed;
+                if (firstRejection == null) firstRejection = failed;
             }
         }
-        if (first != null) throw first;
+        if (firstRejection != null) throw firstRejection;
     }
 
-    private static boolean isForGood(LynseError error) {
+    private static boolean isPermanent(LynseError error) {
         return error instanceof LynseError.InvalidArgument || error instanceof LynseError.AlreadyExists || error instanceof LynseError.Conflict;
     }
 
-    private static Entry entry(CatalogRepair repair) {
+    private static OutgoingEntry entry(CatalogRepair repair) {
         return switch (repair) {
-            case CatalogRepair.CreateDatabase(String database) -> Entry.createDatabase(database);
-            case CatalogRepair.DropDatabase(String database, long below) -> Entry.dropDatabase(database, below);
-            case CatalogRepair.Create(var collection) -> Entry.create(collection);
-            case CatalogRepair.Drop(var id) -> Entry.drop(id);
-            case CatalogRepair.SetIndex(var collection) -> Entry.setIndex(collection);
-            case CatalogRepair.SetDescription(var collection, String description) -> Entry.setDescription(collection.id(), description);
+            case CatalogRepair.CreateDatabase(String database) -> OutgoingEntry.createDatabase(database);
+            case CatalogRepair.DropDatabase(String database, long idLimit) -> OutgoingEntry.dropDatabase(database, idLimit);
+            case CatalogRepair.Create(var collection) -> OutgoingEntry.create(collection);
+            case CatalogRepair.Drop(var id) -> OutgoingEntry.drop(id);
+            case CatalogRepair.SetIndex(var collection) -> OutgoingEntry.setIndex(collection);
+            case CatalogRepair.SetDescription(var collection, String description) -> OutgoingEntry.setDescription(collection.id(), description);
         };
     }
 }

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.collection;
 
 import io.lynse.coordinator.collection.CatalogDiff.Comparison;
-import io.lynse.coordinator.shardclient.Holdings;
+import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ShardGroupId;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class Reconciliation {
 
     public sealed interface Step {
-        /** List the primary's catalog, then call {@link #listed}. */
-        record ListHoldings() implements Step {}
+        /** List the primary's catalog, then call {@link #onListed}. */
+        record ListCatalog() implements Step {}
 
-        /** Fetch a newly confirmed image, then call {@link #confirmed}. */
+        /** Fetch a newly confirmed image, then call {@link #onImageConfirmed}. */
         record ConfirmImage() implements Step {}
 
-        /** Apply the repairs in order, then call {@link #repaired}. */
+        /** Apply the repairs in order, then call {@link #onRepaired}. */
         record Repair(List<CatalogRepair> repairs) implements Step {}
 
         /** The catalog matches, or the round limit was reached. In the second case, a later failure report triggers another reconciliation. */
@@ -40,8 +40,8 @@ public final class Reconciliation {
     private static final int ROUNDS_MAX = 5;
 
     private final ShardGroupId group;
-    private @Nullable Holdings there;
-    private Step step = new Step.ListHoldings();
+    private @Nullable GroupCatalog listing;
+    private Step step = new Step.ListCatalog();
     private int rounds;
 
     public Reconciliation(ShardGroupId group) {
@@ -52,13 +52,13 @@ public final class Reconciliation {
         return step;
     }
 
-    public void listed(Holdings holdings) {
-        there = holdings;
+    public void onListed(GroupCatalog catalog) {
+        listing = catalog;
         step = new Step.ConfirmImage();
     }
 
-    public void confirmed(ClusterImage image) {
-        Holdings listed = there;
+    public void onImageConfirmed(ClusterImage image) {
+        GroupCatalog listed = listing;
         if (listed == null) throw new IllegalStateException("the catalog has not been listed yet");
         step = switch (CatalogDiff.between(image, group, listed)) {
             case Comparison.Differs(var repairs) -> repairs.isEmpty() ? new Step.Done() : new Step.Repair(repairs);
@@ -66,7 +66,7 @@ public final class Reconciliation {
         };
     }
 
-    public void repaired() {
-        step = ++rounds < ROUNDS_MAX ? new Step.ListHoldings() : new Step.Done();
+    public void onRepaired() {
+        step = ++rounds < ROUNDS_MAX ? new Step.ListCatalog() : new Step.Done();
     }
 }

@@ -79,7 +79,7 @@ public record ClusterConfig(
                         + members + (members == 1 ? " member" : " members") + ": it could never accept a write");
             }
         }
-        refuseRepeats(groups);
+        checkUnique(groups);
         checkOwners(owners);
         if (Stream.concat(nodes(groups), owners.stream()).map(NodeAddress::secure).distinct().count() > 1) {
             throw new IllegalArgumentException("some nodes have http:// and some https:// addresses: use TLS on all nodes of a cluster, or on none");
@@ -140,19 +140,19 @@ public record ClusterConfig(
                         .toList());
     }
 
-    private static void refuseRepeats(List<Group> groups) {
+    private static void checkUnique(List<Group> groups) {
         var names = new HashSet<String>();
-        Map<NodeAddress, String> places = new HashMap<>();
+        Map<NodeAddress, String> roles = new HashMap<>();
         for (Group group : groups) {
             if (!names.add(group.name())) throw new IllegalArgumentException("two shard groups have the name '" + group.name() + "'");
-            claim(places, group.primary(), "the primary of " + group.name());
-            for (Replica replica : group.replicas()) claim(places, replica.address(), "a replica of " + group.name());
+            claim(roles, group.primary(), "the primary of " + group.name());
+            for (Replica replica : group.replicas()) claim(roles, replica.address(), "a replica of " + group.name());
         }
     }
 
-    private static void claim(Map<NodeAddress, String> places, NodeAddress address, String place) {
-        String other = places.putIfAbsent(address, place);
-        if (other != null) throw new IllegalArgumentException(address + " is both " + other + " and " + place + ": every member needs a unique address");
+    private static void claim(Map<NodeAddress, String> roles, NodeAddress address, String role) {
+        String other = roles.putIfAbsent(address, role);
+        if (other != null) throw new IllegalArgumentException(address + " is both " + other + " and " + role + ": every member needs a unique address");
     }
 
     /** Omits the API keys. */

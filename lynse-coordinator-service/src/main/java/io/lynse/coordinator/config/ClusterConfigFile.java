@@ -35,7 +35,7 @@ public final class ClusterConfigFile {
         } catch (TextFile.UnreadableException e) {
             throw new ConfigException("cluster config " + e.getMessage());
         }
-        Json file = tree(path, text);
+        ConfigValue file = parseJson(path, text);
         // Print warnings before validating, because a misspelled key often explains the error that follows.
         Stream.concat(ClusterConfigKeys.warnings(file).stream(), JsonKeys.duplicateWarnings(text).stream())
                 .forEach(warning -> warnings.accept("cluster config " + path + ": " + warning));
@@ -48,33 +48,33 @@ public final class ClusterConfigFile {
      * @param path used only in error messages
      */
     public static ClusterConfig parse(Path path, String text) {
-        return validate(path, tree(path, text));
+        return validate(path, parseJson(path, text));
     }
 
-    private static Json tree(Path path, String text) {
+    private static ConfigValue parseJson(Path path, String text) {
         try {
-            return new Json("", JSON.readTree(text));
+            return new ConfigValue("", JSON.readTree(text));
         } catch (JacksonException malformed) {
             var at = malformed.getLocation();
             throw new ConfigException("cluster config " + path + (at == null ? "" : ", line " + at.getLineNr() + ", column " + at.getColumnNr())
-                    + ": not JSON: " + Json.complaint(malformed)
+                    + ": not JSON: " + ConfigValue.parserMessage(malformed)
                     + "; expected an object like {\"shard_groups\": [{\"name\": \"sg0\", \"primary\": \"http://HOST:PORT\"}]}");
         }
     }
 
-    private static ClusterConfig validate(Path path, Json file) {
+    private static ClusterConfig validate(Path path, ConfigValue file) {
         try {
             return config(file);
-        } catch (IllegalArgumentException wrong) {
-            throw new ConfigException("cluster config " + path + ": " + wrong.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigException("cluster config " + path + ": " + invalid.getMessage());
         }
     }
 
-    private static ClusterConfig config(Json file) {
+    private static ClusterConfig config(ConfigValue file) {
         file.requireObject();
         // LynseDB accepts collection definitions here. Reject them instead of silently creating empty collections.
-        if (!file.get("collections").keys().isEmpty()) throw file.get("collections").wrong("collections cannot be declared here: create them through the API");
-        Json groups = file.first("shard_groups", "shards");
+        if (!file.get("collections").keys().isEmpty()) throw file.get("collections").invalid("collections cannot be declared here: create them through the API");
+        ConfigValue groups = file.first("shard_groups", "shards");
         if (groups == null || groups.elements().isEmpty()) throw new IllegalArgumentException("cluster config requires at least one shard group");
         return new ClusterConfig(
                 file.get("bucket_count").integer(ClusterConfig.DEFAULT_BUCKET_COUNT),
@@ -92,12 +92,12 @@ public final class ClusterConfigFile {
                 limit(file.get("payload_limit_mb")));
     }
 
-    private static List<ClusterConfig.Group> groups(Json list) {
+    private static List<ClusterConfig.Group> groups(ConfigValue list) {
         var groups = new ArrayList<ClusterConfig.Group>();
-        for (Json entry : list.elements()) {
+        for (ConfigValue entry : list.elements()) {
             entry.requireObject();
             String name = entry.get("name").text();
-            if (name != null && name.isBlank()) throw entry.get("name").wrong("must not be empty");
+            if (name != null && name.isBlank()) throw entry.get("name").invalid("must not be empty");
             groups.add(new ClusterConfig.Group(
                     name == null ? "sg" + groups.size() : name,
                     entry.get("primary").required(NodeAddress.EXPECTED).address(),
@@ -108,19 +108,19 @@ public final class ClusterConfigFile {
     }
 
     /** Parses a replica, which is a URI or an object with a URI and a requested state. */
-    private static ClusterConfig.Replica replica(Json entry) {
+    private static ClusterConfig.Replica replica(ConfigValue entry) {
         if (!entry.isObject()) return new ClusterConfig.Replica(entry.address(), ReplicaState.ACTIVE);
-        Json state = entry.get("state");
-        String wished = state.text();
+        ConfigValue state = entry.get("state");
+        String requested = state.text();
         return new ClusterConfig.Replica(
                 entry.get("uri").required(NodeAddress.EXPECTED).address(),
-                wished == null
+                requested == null
                         ? ReplicaState.ACTIVE
-                        : ReplicaState.named(wished).orElseThrow(() -> state.wrong("expected active or stale, got '" + wished + "'")));
+                        : ReplicaState.named(requested).orElseThrow(() -> state.invalid("expected active or stale, got '" + requested + "'")));
     }
 
-    private static List<NodeAddress> owners(Json file) {
-        Json listed = file.first("metadata_owners", "metadata_owner");
+    private static List<NodeAddress> owners(ConfigValue file) {
+        ConfigValue listed = file.first("metadata_owners", "metadata_owner");
         if (listed == null) listed = file.first("metadata", "metadata_store");
         if (listed == null) return List.of();
         if (listed.isObject()) listed = listed.first("owners", "owner");
@@ -128,35 +128,35 @@ public final class ClusterConfigFile {
         return addresses(listed);
     }
 
-    private static List<NodeAddress> addresses(Json value) {
-        return value.isText() ? List.of(value.address()) : value.elements().stream().map(Json::address).toList();
+    private static List<NodeAddress> addresses(ConfigValue value) {
+        return value.isText() ? List.of(value.address()) : value.elements().stream().map(ConfigValue::address).toList();
     }
 
-    private static String database(Json name) {
+    private static String database(ConfigValue name) {
         String text = name.required("expected a database name").text();
         try {
             return Names.database(text == null ? "" : text);
-        } catch (io.lynse.error.LynseException wrong) {
-            throw name.wrong(wrong.error().message());
+        } catch (io.lynse.error.LynseException invalid) {
+            throw name.invalid(invalid.error().message());
         }
     }
 
-    private static @Nullable Path path(Json value) {
+    private static @Nullable Path path(ConfigValue value) {
         String text = value.text();
         return text == null ? null : Path.of(text);
     }
 
-    private static @Nullable Duration lease(Json value) {
+    private static @Nullable Duration lease(ConfigValue value) {
         Double seconds = value.number();
         if (seconds == null) return null;
-        if (!(seconds > 0)) throw value.wrong("expected a number of seconds above 0, got " + seconds);
+        if (!(seconds > 0)) throw value.invalid("expected a number of seconds above 0, got " + seconds);
         return Duration.ofMillis(Math.round(seconds * 1000));
     }
 
-    private static @Nullable Integer limit(Json value) {
-        if (value.absent()) return null;
+    private static @Nullable Integer limit(ConfigValue value) {
+        if (value.isAbsent()) return null;
         int megabytes = value.integer(0);
-        if (megabytes < 1) throw value.wrong("expected at least 1, got " + megabytes);
+        if (megabytes < 1) throw value.invalid("expected at least 1, got " + megabytes);
         return megabytes;
     }
 }

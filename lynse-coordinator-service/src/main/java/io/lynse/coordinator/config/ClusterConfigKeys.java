@@ -20,28 +20,28 @@ final class ClusterConfigKeys {
     private ClusterConfigKeys() {}
 
     /** Returns one warning for each unknown key. Values of the wrong type are skipped: the parser rejects them. */
-    static List<String> warnings(Json file) {
+    static List<String> warnings(ConfigValue file) {
         var warnings = new ArrayList<>(unknown(file, TOP_LEVEL));
         for (String alias : List.of("shard_groups", "shards")) {
-            for (Json group : elements(file.get(alias))) {
+            for (ConfigValue group : elements(file.get(alias))) {
                 warnings.addAll(unknown(group, GROUP));
-                for (Json replica : elements(group.get("replicas"))) warnings.addAll(unknown(replica, REPLICA));
+                for (ConfigValue replica : elements(group.get("replicas"))) warnings.addAll(unknown(replica, REPLICA));
             }
         }
         for (String alias : List.of("metadata", "metadata_store")) warnings.addAll(unknown(file.get(alias), METADATA));
         return warnings;
     }
 
-    private static List<Json> elements(Json value) {
+    private static List<ConfigValue> elements(ConfigValue value) {
         JsonNode node = value.node();
         return node != null && node.isArray() ? value.elements() : List.of();
     }
 
-    private static List<String> unknown(Json object, Set<String> known) {
+    private static List<String> unknown(ConfigValue object, Set<String> known) {
         if (!object.isObject()) return List.of();
         return object.keys().stream()
                 .filter(key -> !known.contains(key))
-                .map(key -> "unknown key '" + object.get(key).place() + "' is ignored" + hint(key, known))
+                .map(key -> "unknown key '" + object.get(key).path() + "' is ignored" + hint(key, known))
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.database;
 
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.search.ReadService;
@@ -15,7 +15,7 @@ public final class ClusterBackend {
 
     public static Backend create(
             MetadataAuthority authority,
-            Catalog catalog,
+            CatalogLookup catalog,
             CollectionService collections,
             WriteService writes,
             SearchService searches,

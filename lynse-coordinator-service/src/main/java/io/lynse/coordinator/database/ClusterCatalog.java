@@ -1,6 +1,6 @@
 package io.lynse.coordinator.database;
 
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.search.ReadService;
@@ -11,7 +11,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +20,11 @@ import java.util.Map;
 final class ClusterCatalog implements CatalogOperations {
 
     private final MetadataAuthority authority;
-    private final Catalog catalog;
+    private final CatalogLookup catalog;
     private final CollectionService collections;
     private final ReadService reads;
 
-    ClusterCatalog(MetadataAuthority authority, Catalog catalog, CollectionService collections, ReadService reads) {
+    ClusterCatalog(MetadataAuthority authority, CatalogLookup catalog, CollectionService collections, ReadService reads) {
         this.authority = authority;
         this.catalog = catalog;
         this.collections = collections;
@@ -79,7 +79,7 @@ final class ClusterCatalog implements CatalogOperations {
 
     @Override
     public void updateDescription(CollectionName name, String description, Deadline deadline) {
-        catalog.on(name, collection -> {
+        catalog.withCollection(name, collection -> {
             collections.updateDescription(collection, description, deadline);
             return true;
         });
@@ -88,7 +88,7 @@ final class ClusterCatalog implements CatalogOperations {
     /** All integer ids are routed the same way, so the result only shows whether binary responses can represent every id. */
     @Override
     public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
-        CollectionStats stats = catalog.on(name, collection -> reads.stats(collection, false, Reading.usual(), deadline));
+        CollectionStats stats = catalog.withCollection(name, collection -> reads.stats(collection, false, ReadContext.defaults(), deadline));
         if (stats.rowsEver() == 0) return new IntegerRouting(true, null);
         return new IntegerRouting(true, stats.holdsTextIds() ? "external" : "internal");
     }

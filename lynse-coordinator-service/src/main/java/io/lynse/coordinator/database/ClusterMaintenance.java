@@ -1,6 +1,6 @@
 package io.lynse.coordinator.database;
 
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.search.ReadService;
@@ -13,7 +13,7 @@ import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.IndexMode;
 import io.lynse.model.IndexParameters;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +26,11 @@ final class ClusterMaintenance implements MaintenanceOperations {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final MetadataAuthority authority;
-    private final Catalog catalog;
+    private final CatalogLookup catalog;
     private final CollectionService collections;
     private final ReadService reads;
 
-    ClusterMaintenance(MetadataAuthority authority, Catalog catalog, CollectionService collections, ReadService reads) {
+    ClusterMaintenance(MetadataAuthority authority, CatalogLookup catalog, CollectionService collections, ReadService reads) {
         this.authority = authority;
         this.catalog = catalog;
         this.collections = collections;
@@ -39,9 +39,9 @@ final class ClusterMaintenance implements MaintenanceOperations {
 
     @Override
     public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
-        catalog.on(name, collection -> {
+        catalog.withCollection(name, collection -> {
             // Individual groups may be empty, but the collection as a whole must have rows.
-            if (mode != null && mode.approximate() && reads.stats(collection, false, Reading.usual(), deadline).rows() == 0) {
+            if (mode != null && mode.approximate() && reads.stats(collection, false, ReadContext.defaults(), deadline).rows() == 0) {
                 throw new LynseException(new LynseError.EmptyCollection(name.collection()));
             }
             collections.setIndex(collection, mode, JSON.writeValueAsString(parameters.byName()), deadline);
@@ -51,13 +51,13 @@ final class ClusterMaintenance implements MaintenanceOperations {
 
     @Override
     public long compact(CollectionName name, Deadline deadline) {
-        return catalog.on(name, collection -> collections.compact(collection, deadline));
+        return catalog.withCollection(name, collection -> collections.compact(collection, deadline));
     }
 
     /** Every acknowledged write is already in an fsynced log, so only a checkpoint requires work. */
     @Override
     public void persist(CollectionName name, Durability durability, Deadline deadline) {
-        catalog.on(name, collection -> {
+        catalog.withCollection(name, collection -> {
             if (durability == Durability.CHECKPOINT) collections.checkpoint(collection, deadline);
             return true;
         });
@@ -65,11 +65,11 @@ final class ClusterMaintenance implements MaintenanceOperations {
 
     @Override
     public StoragePath storagePath(CollectionName name, Deadline deadline) {
-        return catalog.on(name, collection -> storagePath(collection, deadline));
+        return catalog.withCollection(name, collection -> storagePath(collection, deadline));
     }
 
     private StoragePath storagePath(CollectionImage collection, Deadline deadline) {
-        List<CollectionStats> stats = reads.perGroup(collection, false, Reading.usual(), deadline);
+        List<CollectionStats> stats = reads.statsPerGroup(collection, false, ReadContext.defaults(), deadline);
         var paths = new ArrayList<GroupPath>();
         for (int i = 0; i < stats.size(); i++) {
             ShardGroupId group = collection.table().groups().get(i);

@@ -1,35 +1,35 @@
 package io.lynse.coordinator.database;
 
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.http.backend.SearchOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
 
 /** Resolves the collection name and searches through {@link SearchService}. Retries if the collection was replaced. */
 final class ClusterSearch implements SearchOperations {
 
-    private final Catalog catalog;
+    private final CatalogLookup catalog;
     private final SearchService searches;
 
-    ClusterSearch(Catalog catalog, SearchService searches) {
+    ClusterSearch(CatalogLookup catalog, SearchService searches) {
         this.catalog = catalog;
         this.searches = searches;
     }
 
     @Override
-    public SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
-        var found = catalog.on(name, query.vector().length, collection -> searches.search(collection, query, memory, reading, deadline));
+    public SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        var found = catalog.withCollection(name, query.vector().length, collection -> searches.search(collection, query, memory, reading, deadline));
         return new SearchResult(found.results().getFirst(), found.holdsTextIds());
     }
 
     @Override
-    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
-        var found = catalog.on(name, queries.dimension(), collection -> searches.batchSearch(collection, queries, options, memory, reading, deadline));
+    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        var found = catalog.withCollection(name, queries.dimension(), collection -> searches.batchSearch(collection, queries, options, memory, reading, deadline));
         return new BatchSearchResult(found.results(), found.holdsTextIds());
     }
 }

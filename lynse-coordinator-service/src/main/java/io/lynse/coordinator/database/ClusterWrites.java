@@ -1,6 +1,6 @@
 package io.lynse.coordinator.database;
 
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.backend.WriteOperations;
@@ -10,7 +10,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +23,11 @@ final class ClusterWrites implements WriteOperations {
     /** Like {@link #ROW_BYTES}, for a batch that contains text ids. */
     private static final long TEXT_ROW_BYTES = 384;
 
-    private final Catalog catalog;
+    private final CatalogLookup catalog;
     private final WriteService writes;
     private final ReadService reads;
 
-    ClusterWrites(Catalog catalog, WriteService writes, ReadService reads) {
+    ClusterWrites(CatalogLookup catalog, WriteService writes, ReadService reads) {
         this.catalog = catalog;
         this.writes = writes;
         this.reads = reads;
@@ -36,20 +36,20 @@ final class ClusterWrites implements WriteOperations {
     @Override
     public Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
         memory.countHeap(batch.count() * (batch.ids() instanceof Ids.Mixed ? TEXT_ROW_BYTES : ROW_BYTES));
-        return catalog.on(name, batch.vectors().dimension(), collection -> writes.write(
+        return catalog.withCollection(name, batch.vectors().dimension(), collection -> writes.write(
                 collection, batch, key, memory, () -> lowestFreeId(collection, deadline), deadline));
     }
 
     /** Returns the highest integer id plus one. Saturates at {@code Long.MAX_VALUE}, after which no ids can be generated. */
     private long lowestFreeId(CollectionImage collection, Deadline deadline) {
-        long highest = reads.stats(collection, false, Reading.usual(), deadline).maxId();
+        long highest = reads.stats(collection, false, ReadContext.defaults(), deadline).maxId();
         return highest == Long.MAX_VALUE ? highest : highest + 1;
     }
 
     @Override
     public void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
-        catalog.on(name, collection -> {
-            writes.mark(collection, ids, deleted, key, deadline);
+        catalog.withCollection(name, collection -> {
+            writes.setTombstones(collection, ids, deleted, key, deadline);
             return true;
         });
     }

@@ -15,16 +15,16 @@ public sealed interface FailoverDecision {
     /**
      * Promote the candidate into a new epoch.
      *
-     * @param oldStays whether the old primary stays in the in-sync set, because it is responsive and has every acknowledged write
+     * @param keepOldPrimaryInSync whether the old primary stays in the in-sync set, because it is responsive and has every acknowledged write
      * @param committed the candidate's committed LSN
      */
     record Promote(
-            ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, boolean oldStays, PromotionCause cause, Lsn committed)
+            ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, boolean keepOldPrimaryInSync, PromotionCause cause, Lsn committed)
             implements FailoverDecision {
 
         /** Returns the metadata command that carries out this promotion. */
         public Command command() {
-            return oldStays
+            return keepOldPrimaryInSync
                     ? new Command.SwitchOver(group, candidate, expected, seen)
                     : new Command.Promote(group, candidate, expected, seen, committed);
         }
@@ -41,5 +41,5 @@ public sealed interface FailoverDecision {
     record NoSafeMember(ShardGroupId group, Problem problem) implements FailoverDecision {}
 
     /** This coordinator cannot reach the primary, but the candidate has not confirmed the failure. */
-    record Disputed(ShardGroupId group, Problem problem) implements FailoverDecision {}
+    record FailureUnconfirmed(ShardGroupId group, Problem problem) implements FailoverDecision {}
 }

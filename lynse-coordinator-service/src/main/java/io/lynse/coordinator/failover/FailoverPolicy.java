@@ -1,6 +1,6 @@
 package io.lynse.coordinator.failover;
 
-import io.lynse.coordinator.failover.FailoverDecision.Disputed;
+import io.lynse.coordinator.failover.FailoverDecision.FailureUnconfirmed;
 import io.lynse.coordinator.failover.FailoverDecision.HandOver;
 import io.lynse.coordinator.failover.FailoverDecision.Keep;
 import io.lynse.coordinator.failover.FailoverDecision.NoSafeMember;
@@ -9,7 +9,7 @@ import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -40,11 +40,11 @@ public final class FailoverPolicy {
      * @param reports the latest report of each member that is healthy and has the expected identity
      * @param requireWitness whether a restarted member is promoted only after another in-sync member has reported
      */
-    public static FailoverDecision decide(ShardGroupImage group, Map<MemberImage, MemberReport> reports, boolean requireWitness) {
-        MemberReport primary = reports.get(group.primary());
-        if (primary != null && primary.leads() && primary.isWhole()) {
-            if (!primary.draining() && !primary.full()) return new Keep(group.primary());
-            Optional<Promote> next = primary.draining() ? follower(group, reports, PromotionCause.STOPPED) : heir(group, reports, PromotionCause.DISK_FULL);
+    public static FailoverDecision decide(ShardGroupImage group, Map<MemberImage, CandidateReport> reports, boolean requireWitness) {
+        CandidateReport primary = reports.get(group.primary());
+        if (primary != null && primary.isServingPrimary() && primary.isIntact()) {
+            if (!primary.draining() && !primary.diskFull()) return new Keep(group.primary());
+            Optional<Promote> next = primary.draining() ? selectSuccessor(group, reports, PromotionCause.STOPPED) : selectWritableSuccessor(group, reports, PromotionCause.DISK_FULL);
             return next.<FailoverDecision>map(HandOver::new).orElse(new Keep(group.primary()));
         }
         var check = new RestartCheck(group, reports, requireWitness);
@@ -52,24 +52,24 @@ public final class FailoverPolicy {
         Optional<Candidate> best = best(candidates.stream().filter(candidate -> check.objection(candidate.member()).isEmpty()));
         if (best.isEmpty()) {
             Optional<Problem> objection = best(candidates.stream()).flatMap(candidate -> check.objection(candidate.member()));
-            return new NoSafeMember(group.id(), objection.orElseGet(() -> waitsFor(group, reports)));
+            return new NoSafeMember(group.id(), objection.orElseGet(() -> unavailableReason(group, reports)));
         }
         Candidate chosen = best.get();
-        if (chosen.wasPrimary() && chosen.report().leads()) return new Keep(group.primary());
+        if (chosen.wasPrimary() && chosen.report().isServingPrimary()) return new Keep(group.primary());
         // Keep the corrupt primary. It fails for only some data, whereas a candidate with a full disk would reject all writes.
-        if (primary != null && primary.leads() && !primary.full() && !primary.draining() && chosen.report().full()) return new Keep(group.primary());
-        if (primary == null && !chosen.report().misses()) return new Disputed(group.id(), new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, group.primary() + " is unresponsive, but the candidate replica has not confirmed the failure"));
+        if (primary != null && primary.isServingPrimary() && !primary.diskFull() && !primary.draining() && chosen.report().diskFull()) return new Keep(group.primary());
+        if (primary == null && !chosen.report().lostPrimary()) return new FailureUnconfirmed(group.id(), new Problem(ProblemCode.PRIMARY_FAILURE_UNCONFIRMED, group.primary() + " is unresponsive, but the candidate replica has not confirmed the failure"));
         if (chosen.wasPrimary() && !chosen.report().needsNewEpoch(group.epoch())) {
-            return new NoSafeMember(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " is not serving as the primary: " + chosen.report().trouble()));
+            return new NoSafeMember(group.id(), new Problem(ProblemCode.PRIMARY_NOT_LEADING, group.primary() + " is not serving as the primary: " + chosen.report().problem()));
         }
-        boolean oldStays = primary != null && primary.isWhole() && !chosen.wasPrimary();
-        return chosen.promotion(group, oldStays, cause(group, primary, chosen));
+        boolean keepOldPrimaryInSync = primary != null && primary.isIntact() && !chosen.wasPrimary();
+        return chosen.promotion(group, keepOldPrimaryInSync, cause(group, primary, chosen));
     }
 
-    private static PromotionCause cause(ShardGroupImage group, @Nullable MemberReport primary, Candidate chosen) {
+    private static PromotionCause cause(ShardGroupImage group, @Nullable CandidateReport primary, Candidate chosen) {
         if (primary == null) return PromotionCause.SILENT;
         if (chosen.wasPrimary()) return PromotionCause.RESTARTED; // regardless of its data integrity
-        return switch (primary.copy()) {
+        return switch (primary.integrity()) {
             case WHOLE -> primary.needsNewEpoch(group.epoch()) ? PromotionCause.RESTARTED : PromotionCause.NOT_LEADING;
             case DAMAGED, LOST -> PromotionCause.DAMAGED;
             case UNCERTAIN -> PromotionCause.DISK_FAILED;
@@ -77,63 +77,63 @@ public final class FailoverPolicy {
     }
 
     /** Selects the successor of a primary that could keep serving. The successor must have free space, or two members with full disks would hand over to each other forever. */
-    public static Optional<Promote> heir(ShardGroupImage group, Map<MemberImage, MemberReport> reports, PromotionCause cause) {
-        var roomy = new HashMap<>(reports);
-        roomy.values().removeIf(MemberReport::full);
-        return follower(group, roomy, cause);
+    public static Optional<Promote> selectWritableSuccessor(ShardGroupImage group, Map<MemberImage, CandidateReport> reports, PromotionCause cause) {
+        var withFreeSpace = new HashMap<>(reports);
+        withFreeSpace.values().removeIf(CandidateReport::diskFull);
+        return selectSuccessor(group, withFreeSpace, cause);
     }
 
     /** Selects the best other in-sync member. Such a member has every acknowledged write once the primary has verified its log. */
-    private static Optional<Promote> follower(ShardGroupImage group, Map<MemberImage, MemberReport> reports, PromotionCause cause) {
+    private static Optional<Promote> selectSuccessor(ShardGroupImage group, Map<MemberImage, CandidateReport> reports, PromotionCause cause) {
         var others = new HashMap<>(reports);
         others.remove(group.primary());
         others.values().removeIf(report -> report.log().unverified());
-        return best(candidates(group, others).stream()).map(heir -> heir.promotion(group, true, cause));
+        return best(candidates(group, others).stream()).map(successor -> successor.promotion(group, true, cause));
     }
 
-    private static List<Candidate> candidates(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
+    private static List<Candidate> candidates(ShardGroupImage group, Map<MemberImage, CandidateReport> reports) {
         return group.activeMembers().stream() // any other member may lack an acknowledged write
                 .filter(MemberImage::bound)
                 .flatMap(member -> Stream.ofNullable(reports.get(member)).map(report -> new Candidate(member, report, member.equals(group.primary()))))
-                .filter(Candidate::mayLead)
+                .filter(Candidate::isEligible)
                 .toList();
     }
 
     private static Optional<Candidate> best(Stream<Candidate> candidates) {
         return candidates
                 // Every candidate has all acknowledged writes. The longest log also preserves the most unacknowledged ones.
-                .max(Comparator.comparing((Candidate candidate) -> candidate.report().isWhole())
-                        .thenComparing(candidate -> !candidate.lacksSomething())
-                        .thenComparing(candidate -> candidate.report().seen())
-                        .thenComparing(candidate -> !candidate.report().full())
+                .max(Comparator.comparing((Candidate candidate) -> candidate.report().isIntact())
+                        .thenComparing(candidate -> !candidate.isIncomplete())
+                        .thenComparing(candidate -> candidate.report().seenEpoch())
+                        .thenComparing(candidate -> !candidate.report().diskFull())
                         .thenComparing(candidate -> candidate.report().lastLsn())
                         .thenComparing(Candidate::wasPrimary)
                         .thenComparing(candidate -> candidate.member().uri()));
     }
 
-    private static Problem waitsFor(ShardGroupImage group, Map<MemberImage, MemberReport> reports) {
-        List<String> damaged = group.activeMembers().stream()
-                .flatMap(member -> Stream.ofNullable(reports.get(member)).filter(report -> !report.isWhole()).map(report -> member + ": " + report.trouble()))
+    private static Problem unavailableReason(ShardGroupImage group, Map<MemberImage, CandidateReport> reports) {
+        List<String> corrupt = group.activeMembers().stream()
+                .flatMap(member -> Stream.ofNullable(reports.get(member)).filter(report -> !report.isIntact()).map(report -> member + ": " + report.problem()))
                 .toList();
-        if (!damaged.isEmpty()) return new Problem(ProblemCode.NO_INTACT_MEMBER, "no in-sync member has intact data: " + String.join("; ", damaged));
+        if (!corrupt.isEmpty()) return new Problem(ProblemCode.NO_INTACT_MEMBER, "no in-sync member has intact data: " + String.join("; ", corrupt));
         String others = group.replicas().isEmpty() ? "" : "no in-sync replica is responding, and force-promote of a stale replica may lose acknowledged writes; ";
         return new Problem(ProblemCode.PRIMARY_UNAVAILABLE, others + "waiting for " + group.primary());
     }
 
-    private record Candidate(MemberImage member, MemberReport report, boolean wasPrimary) {
+    private record Candidate(MemberImage member, CandidateReport report, boolean wasPrimary) {
 
-        Promote promotion(ShardGroupImage group, boolean oldStays, PromotionCause cause) {
-            return new Promote(group.id(), member, group.epoch(), report.seen(), oldStays, cause, report.log().committed());
+        Promote promotion(ShardGroupImage group, boolean keepOldPrimaryInSync, PromotionCause cause) {
+            return new Promote(group.id(), member, group.epoch(), report.seenEpoch(), keepOldPrimaryInSync, cause, report.log().committed());
         }
 
         /** Returns whether this replica lacks a collection. A replica without a primary still reports its data as intact then, because it may be the only one left. */
-        boolean lacksSomething() {
-            return !wasPrimary && !report.trouble().isEmpty();
+        boolean isIncomplete() {
+            return !wasPrimary && !report.problem().isEmpty();
         }
 
         /** A corrupt or draining replica is never promoted. The current primary stays eligible while its log is intact, because there may be no alternative. */
-        boolean mayLead() {
-            return report.isWhole() && !report.draining() || wasPrimary && report.copy() != CopyState.LOST && report.copy() != CopyState.UNCERTAIN;
+        boolean isEligible() {
+            return report.isIntact() && !report.draining() || wasPrimary && report.integrity() != DataIntegrity.LOST && report.integrity() != DataIntegrity.UNCERTAIN;
         }
     }
 }

@@ -30,8 +30,8 @@ public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epo
      * @param after the group after the promotion
      */
     public static ForcedPromotion of(ShardGroupImage after) {
-        List<MemberImage> met = after.members().stream().filter(MemberImage::bound).toList();
-        return new ForcedPromotion(after.id(), after.primary(), after.epoch(), new LinkedHashSet<>(met));
+        List<MemberImage> boundMembers = after.members().stream().filter(MemberImage::bound).toList();
+        return new ForcedPromotion(after.id(), after.primary(), after.epoch(), new LinkedHashSet<>(boundMembers));
     }
 
     /**
@@ -39,22 +39,22 @@ public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epo
      *
      * @param seen the highest epoch that the member has persisted
      */
-    public ForcedPromotion told(MemberImage member, Epoch seen) {
+    public ForcedPromotion withReport(MemberImage member, Epoch seen) {
         if (seen.compareTo(epoch) < 0) return this;
-        var left = new LinkedHashSet<>(unconfirmed);
-        left.remove(member);
-        return new ForcedPromotion(group, primary, epoch, left);
+        var remaining = new LinkedHashSet<>(unconfirmed);
+        remaining.remove(member);
+        return new ForcedPromotion(group, primary, epoch, remaining);
     }
 
-    public boolean isKnownToAll() {
+    public boolean isConfirmedByAll() {
         return unconfirmed.isEmpty();
     }
 
     /** Returns a one-line summary for the audit log. */
-    public String audit() {
-        String done = "shard group " + group + ": " + primary + " was force-promoted to epoch " + epoch + "; writes that it lacks are lost";
-        if (isKnownToAll()) return done;
-        var silent = unconfirmed.stream().map(MemberImage::toString).collect(Collectors.toCollection(TreeSet::new));
-        return done + ", as are writes that these members acknowledge before they see the new epoch: " + String.join(", ", silent);
+    public String auditSummary() {
+        String summary = "shard group " + group + ": " + primary + " was force-promoted to epoch " + epoch + "; writes that it lacks are lost";
+        if (isConfirmedByAll()) return summary;
+        var names = unconfirmed.stream().map(MemberImage::toString).collect(Collectors.toCollection(TreeSet::new));
+        return summary + ", as are writes that these members acknowledge before they see the new epoch: " + String.join(", ", names);
     }
 }

@@ -4,7 +4,7 @@ import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Lsn;
 import java.util.ArrayList;
 import java.util.Map;
@@ -25,14 +25,14 @@ import java.util.Optional;
  * @param reports        the latest report of each healthy member
  * @param requireWitness if false, the group does not wait for a witness that has not reported
  */
-record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> reports, boolean requireWitness) {
+record RestartCheck(ShardGroupImage group, Map<MemberImage, CandidateReport> reports, boolean requireWitness) {
 
     /** Returns why a member that has reported must not be promoted now, or empty if the rules allow it. */
     Optional<Problem> objection(MemberImage member) {
-        MemberReport report = Objects.requireNonNull(reports.get(member));
+        CandidateReport report = Objects.requireNonNull(reports.get(member));
         if (!isUnverified(member, report)) return Optional.empty();
-        MemberReport primary = reports.get(group.primary());
-        if (primary != null && primary.leads()) {
+        CandidateReport primary = reports.get(group.primary());
+        if (primary != null && primary.isServingPrimary()) {
             return Optional.of(new Problem(ProblemCode.RESTARTED_MEMBER_BEHIND, member + " was restarted and has not caught up with the primary yet"));
         }
         Lsn floor = floor();
@@ -45,15 +45,15 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
     }
 
     /** A node of an older version does not report the flag, but a restarted primary is recognized by its epochs. */
-    private boolean isUnverified(MemberImage member, MemberReport report) {
-        if (report.leads()) return false;
+    private boolean isUnverified(MemberImage member, CandidateReport report) {
+        if (report.isServingPrimary()) return false;
         return report.log().unverified() || (member.equals(group.primary()) && report.needsNewEpoch(group.epoch()));
     }
 
     private Lsn floor() {
         Lsn floor = group.floor();
         for (MemberImage member : group.members()) {
-            MemberReport report = reports.get(member);
+            CandidateReport report = reports.get(member);
             if (report == null) continue;
             // A stale member's entries of earlier epochs may have been discarded by a forced promotion.
             boolean counts = group.activeMembers().contains(member) || report.log().lastEpoch().equals(group.epoch());
@@ -63,14 +63,14 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
     }
 
     private Optional<Problem> witnessObjection(MemberImage member, LogReport log) {
-        var silent = new ArrayList<String>();
+        var unresponsive = new ArrayList<String>();
         boolean witnessed = false;
         for (MemberImage other : group.activeMembers()) {
             if (other.equals(member)) continue;
-            MemberReport witness = reports.get(other);
+            CandidateReport witness = reports.get(other);
             if (witness == null) {
-                silent.add(other.uri());
-            } else if (witness.copy() != CopyState.DAMAGED && witness.copy() != CopyState.LOST) {
+                unresponsive.add(other.uri());
+            } else if (witness.integrity() != DataIntegrity.DAMAGED && witness.integrity() != DataIntegrity.LOST) {
                 if (log.isBehind(witness.log())) {
                     return Optional.of(new Problem(ProblemCode.RESTARTED_MEMBER_BEHIND, member + " was restarted, and its log is behind that of " + other
                             + ", which cannot be promoted now. Restart that member, or use force-promote"));
@@ -78,8 +78,8 @@ record RestartCheck(ShardGroupImage group, Map<MemberImage, MemberReport> report
                 witnessed = true;
             }
         }
-        if (witnessed || silent.isEmpty() || !requireWitness) return Optional.empty();
+        if (witnessed || unresponsive.isEmpty() || !requireWitness) return Optional.empty();
         return Optional.of(new Problem(ProblemCode.WAITING_FOR_WITNESS, member + " was restarted, and no other in-sync member has confirmed that its log is current. Start "
-                + String.join(" or ", silent) + ", or use force-promote"));
+                + String.join(" or ", unresponsive) + ", or use force-promote"));
     }
 }

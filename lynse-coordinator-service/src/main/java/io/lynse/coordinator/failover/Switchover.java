@@ -5,7 +5,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
@@ -28,14 +28,14 @@ public final class Switchover {
     private static final Logger log = LoggerFactory.getLogger(Switchover.class);
 
     /** Limits how long writes are blocked. A primary that needs longer is waiting for a stalled replica. */
-    private static final Duration HAND_OVER = Duration.ofSeconds(2);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration SHOW = Duration.ofSeconds(1);
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
     private final ShardClients shards;
-    private final Promotions promotions;
+    private final PromotionStats promotions;
     private final String coordinatorUri;
 
     /**
@@ -43,7 +43,7 @@ public final class Switchover {
      *
      * @param coordinatorUri the address at which nodes reach this coordinator
      */
-    public Switchover(MetadataAuthority authority, ShardClients shards, Promotions promotions, String coordinatorUri) {
+    public Switchover(MetadataAuthority authority, ShardClients shards, PromotionStats promotions, String coordinatorUri) {
         this.authority = authority;
         this.shards = shards;
         this.promotions = promotions;
@@ -63,25 +63,25 @@ public final class Switchover {
         ShardClient primary = shards.at(group.primary().uri());
         ClusterImage after;
         try {
-            if (!isReady(primary, fence, deadline.atMost(HAND_OVER))) {
+            if (!prepareHandover(primary, fence, deadline.atMost(HANDOVER_TIMEOUT))) {
                 throw new LynseException(new LynseError.Unavailable(group.primary() + " did not commit its pending writes in time for the switchover; it remains the primary", RETRY_AFTER));
             }
             var command = new Command.SwitchOver(next.group(), next.candidate(), next.expected(), next.seen());
-            after = authority.propose(new Command.Led(lease, command), deadline).image();
+            after = authority.propose(new Command.UnderLease(lease, command), deadline).image();
         } catch (LynseException failed) {
-            goOn(primary, fence);
+            cancelHandover(primary, fence);
             throw failed;
         }
-        ShardGroupImage now = after.group(group.id());
-        promotions.tell(now, next.cause());
-        show(after, now, next.candidate());
-        show(after, now, group.primary());
-        return now;
+        ShardGroupImage updated = after.group(group.id());
+        promotions.recordPromotion(updated, next.cause());
+        sendAssignment(after, updated, next.candidate());
+        sendAssignment(after, updated, group.primary());
+        return updated;
     }
 
-    private static boolean isReady(ShardClient primary, GroupFence fence, Deadline within) {
+    private static boolean prepareHandover(ShardClient primary, GroupFence fence, Deadline deadline) {
         try {
-            return primary.handOver(fence, true, within);
+            return primary.handOver(fence, true, deadline);
         } catch (LynseException failed) {
             if (failed.error() instanceof LynseError.DeadlineExceeded) return false; // no successor has been promoted, so the primary resumes
             throw failed;
@@ -89,16 +89,16 @@ public final class Switchover {
     }
 
     /** Makes the primary resume writes now, instead of after its own timeout. Has no effect on a node that is no longer the primary. */
-    private static void goOn(ShardClient primary, GroupFence fence) {
+    private static void cancelHandover(ShardClient primary, GroupFence fence) {
         try {
-            boolean _ = primary.handOver(fence, false, Deadline.after(SHOW));
-        } catch (LynseException gone) {
-            log.atDebug().addKeyValue("node", primary.address()).addKeyValue("reason", gone.error().message()).log("failed to cancel the handover on the primary");
+            boolean _ = primary.handOver(fence, false, Deadline.after(NOTIFY_TIMEOUT));
+        } catch (LynseException failure) {
+            log.atDebug().addKeyValue("node", primary.address()).addKeyValue("reason", failure.error().message()).log("failed to cancel the handover on the primary");
         }
     }
 
     /** Sends the new assignment immediately, because requests are waiting for it. If this fails, the next probe delivers it. */
-    private void show(ClusterImage image, ShardGroupImage group, MemberImage member) {
-        shards.at(member.uri()).probe(new View(image, group, coordinatorUri, authority.owners()), Deadline.after(SHOW));
+    private void sendAssignment(ClusterImage image, ShardGroupImage group, MemberImage member) {
+        shards.at(member.uri()).probe(new GroupAssignment(image, group, coordinatorUri, authority.owners()), Deadline.after(NOTIFY_TIMEOUT));
     }
 }

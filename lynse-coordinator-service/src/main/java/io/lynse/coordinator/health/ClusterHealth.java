@@ -1,7 +1,7 @@
 package io.lynse.coordinator.health;
 
 import io.lynse.coordinator.metadata.MetadataRecovery;
-import io.lynse.coordinator.shardclient.ComparedRows;
+import io.lynse.coordinator.shardclient.ChecksumStatus;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
@@ -29,14 +29,14 @@ public final class ClusterHealth {
      *
      * @param nanos the monotonic time of the report
      */
-    void heard(ShardGroupImage group, NodeStatus status, long nanos) {
+    void recordReport(ShardGroupImage group, NodeStatus status, long nanos) {
         NodeReport report = status.report();
-        if (report == null || !status.healthy()) return;
-        committed.merge(group.id(), report.committedLsn(), (known, said) -> said.compareTo(known) > 0 ? said : known);
+        if (report == null || !status.isHealthy()) return;
+        committed.merge(group.id(), report.committedLsn(), (known, reported) -> reported.compareTo(known) > 0 ? reported : known);
         ReplicationLag lag = lags.computeIfAbsent(group.id(), _ -> new ReplicationLag());
-        lag.keepOnly(group.members());
-        lag.memberAt(status.member(), report.lastLsn());
-        if (report.canLead() && status.member().equals(group.primary())) lag.primaryAt(report.lastLsn(), nanos);
+        lag.retainMembers(group.members());
+        lag.recordMember(status.member(), report.lastLsn());
+        if (report.canServeAsPrimary() && status.member().equals(group.primary())) lag.recordPrimary(report.lastLsn(), nanos);
     }
 
     void put(GroupStatus status) {
@@ -54,18 +54,18 @@ public final class ClusterHealth {
     }
 
     /** Returns a member's current replication lag, or empty until both it and its primary have reported. */
-    public Optional<Behind> behind(ShardGroupId group, MemberImage member) {
-        return Optional.ofNullable(lags.get(group)).flatMap(lag -> lag.of(member, System.nanoTime()));
+    public Optional<MemberLag> replicationLag(ShardGroupId group, MemberImage member) {
+        return Optional.ofNullable(lags.get(group)).flatMap(lag -> lag.lagOf(member, System.nanoTime()));
     }
 
     /** Returns the primary's latest comparison of its members' checksums, or empty if the group has no working primary. */
-    public Optional<ComparedRows> compared(ShardGroupImage group) {
-        return node(group.primary().uri()).filter(NodeStatus::healthy).map(NodeStatus::report).map(NodeReport::compared);
+    public Optional<ChecksumStatus> checksumStatus(ShardGroupImage group) {
+        return node(group.primary().uri()).filter(NodeStatus::isHealthy).map(NodeStatus::report).map(NodeReport::checksums);
     }
 
     /** Returns whether the member's rows differ from its primary's, with no majority to show which are correct. */
-    public boolean differs(ShardGroupImage group, String uri) {
-        return compared(group).filter(compared -> compared.differing().contains(uri)).isPresent();
+    public boolean hasChecksumMismatch(ShardGroupImage group, String uri) {
+        return checksumStatus(group).filter(checksums -> checksums.differingMembers().contains(uri)).isPresent();
     }
 
     /**
@@ -73,13 +73,13 @@ public final class ClusterHealth {
      *
      * @return a description of the problem, or empty if no report shows one
      */
-    public Optional<String> olderMetadata(ClusterImage image) {
+    public Optional<String> outdatedMetadataReason(ClusterImage image) {
         for (ShardGroupImage group : image.groups().values()) {
             for (MemberImage member : group.members()) {
-                long held = node(member.uri()).filter(NodeStatus::healthy).map(NodeStatus::report)
+                long largestId = node(member.uri()).filter(NodeStatus::isHealthy).map(NodeStatus::report)
                         .filter(report -> report.clusterId().equals(image.clusterId())) // ignore nodes that are not part of this cluster
                         .map(NodeReport::largestCollectionId).orElse(0L);
-                if (held >= image.nextCollectionId()) return Optional.of(member.uri() + " has collection " + held + ", which is unknown to the cluster metadata: " + MetadataRecovery.PUT_BACK);
+                if (largestId >= image.nextCollectionId()) return Optional.of(member.uri() + " has collection " + largestId + ", which is unknown to the cluster metadata: " + MetadataRecovery.ROLLBACK_ADVICE);
             }
         }
         return Optional.empty();

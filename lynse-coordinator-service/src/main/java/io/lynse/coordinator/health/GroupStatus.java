@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupStatus(ShardGroupId group, Epoch epoch, @Nullable Problem problem) {
 
     /** Returns whether the group has a working primary. */
-    public boolean leads() {
+    public boolean hasPrimary() {
         return problem == null;
     }
 

@@ -39,15 +39,15 @@ public final class NodeBreaker {
 
     /** Records a probe result and returns whether the node's health changed. */
     public boolean record(boolean success) {
-        boolean before = open();
-        if (before) breaker.transitionToHalfOpenState();
+        boolean wasOpen = isOpen();
+        if (wasOpen) breaker.transitionToHalfOpenState();
         if (success) breaker.onSuccess(0, TimeUnit.NANOSECONDS);
         else breaker.onError(0, TimeUnit.NANOSECONDS, new ProbeFailed());
-        return before != open();
+        return wasOpen != isOpen();
     }
 
     /** Returns whether the breaker is open, which means that the node is unhealthy. */
-    public boolean open() {
+    public boolean isOpen() {
         return breaker.getState() == CircuitBreaker.State.OPEN;
     }
 

@@ -7,9 +7,9 @@ import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.Transport;
-import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.status.NodeState;
-import io.lynse.http.net.Knock;
+import io.lynse.http.net.TcpProbe;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import java.net.ConnectException;
@@ -32,9 +32,9 @@ public interface NodeProbe {
     /**
      * Probes one node.
      *
-     * @param within the combined timeout for both transports
+     * @param timeout the combined timeout for both transports
      */
-    ProbeResult probe(String uri, View view, Duration within);
+    ProbeResult probe(String uri, GroupAssignment assignment, Duration timeout);
 
     /**
      * Returns a probe that uses the network.
@@ -43,73 +43,73 @@ public interface NodeProbe {
      */
     static NodeProbe over(ShardClients shards, Tls tls) {
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls.context()).build();
-        return (uri, view, within) -> {
+        return (uri, assignment, timeout) -> {
             ShardClient node = shards.at(uri);
             // Both attempts must fit in one interval, and the transport that last worked gets the larger share. HTTP always gets its full share, so that a pause of this process during the gRPC attempt is not mistaken for an unresponsive node.
-            Duration third = within.dividedBy(3);
-            Duration httpShare = node.transport() == Transport.GRPC ? third : third.multipliedBy(2);
-            Deadline first = Deadline.after(within.minus(httpShare));
-            ProbeOutcome grpc = node.probe(view, Transport.GRPC, first);
-            node.learn(grpc, false);
+            Duration third = timeout.dividedBy(3);
+            Duration httpTimeout = node.transport() == Transport.GRPC ? third : third.multipliedBy(2);
+            Deadline grpcDeadline = Deadline.after(timeout.minus(httpTimeout));
+            ProbeOutcome grpc = node.probe(assignment, Transport.GRPC, grpcDeadline);
+            node.updateTransport(grpc, false);
             return switch (grpc) {
-                case ProbeOutcome.Answered(NodeReport report) -> new ProbeResult.Answered(report, "");
-                case ProbeOutcome.Refused(NodeState state, String reason) -> new ProbeResult.Refused(state, reason);
+                case ProbeOutcome.Responded(NodeReport report) -> new ProbeResult.Responded(report, "");
+                case ProbeOutcome.Rejected(NodeState state, String reason) -> new ProbeResult.Rejected(state, reason);
                 // The host of a dead process refuses connections immediately, so HTTP can be skipped. An attempt that timed out has no time left for this check.
-                case ProbeOutcome.NoAnswer failed when failed.contact() != Contact.NONE && !first.passed() && nobodyListens(node.address()) -> gone();
-                case ProbeOutcome.NoAnswer failed -> byHttp(http, node, view, failed, httpShare);
+                case ProbeOutcome.NoResponse failed when failed.contact() != Contact.NONE && !grpcDeadline.passed() && bothPortsRefuse(node.address()) -> connectionRefused();
+                case ProbeOutcome.NoResponse failed -> probeOverHttp(http, node, assignment, failed, httpTimeout);
             };
         };
     }
 
-    private static boolean nobodyListens(NodeAddress node) {
-        return Knock.isRefused(node.host(), node.grpcPort()) && Knock.isRefused(node.host(), node.httpPort());
+    private static boolean bothPortsRefuse(NodeAddress node) {
+        return TcpProbe.isRefused(node.host(), node.grpcPort()) && TcpProbe.isRefused(node.host(), node.httpPort());
     }
 
-    private static ProbeResult gone() {
-        return new ProbeResult.NobodyListens("Connection refused: no process is listening");
+    private static ProbeResult connectionRefused() {
+        return new ProbeResult.ConnectionRefused("Connection refused: no process is listening");
     }
 
-    private static ProbeResult byHttp(HttpClient http, ShardClient node, View view, ProbeOutcome.NoAnswer grpc, Duration within) {
-        Deadline deadline = Deadline.after(within);
-        CompletableFuture<Http> lives = lives(http, node.address().uri(), within);
-        ProbeOutcome answer = node.probe(view, Transport.HTTP, deadline);
-        if (answer instanceof ProbeOutcome.Answered(NodeReport report)) {
-            node.learn(grpc, true);
-            return new ProbeResult.Answered(report, detour(node, grpc));
+    private static ProbeResult probeOverHttp(HttpClient http, ShardClient node, GroupAssignment assignment, ProbeOutcome.NoResponse grpc, Duration timeout) {
+        Deadline deadline = Deadline.after(timeout);
+        CompletableFuture<Liveness> pendingLiveness = checkLiveness(http, node.address().uri(), timeout);
+        ProbeOutcome response = node.probe(assignment, Transport.HTTP, deadline);
+        if (response instanceof ProbeOutcome.Responded(NodeReport report)) {
+            node.updateTransport(grpc, true);
+            return new ProbeResult.Responded(report, fallbackReason(node, grpc));
         }
-        if (answer instanceof ProbeOutcome.Refused(NodeState state, String reason) && state == NodeState.WRONG_CERTIFICATE) return new ProbeResult.Refused(state, reason);
-        String more = answer instanceof ProbeOutcome.Refused(_, String why) ? "; " + why : "";
-        Http life = lives.join();
+        if (response instanceof ProbeOutcome.Rejected(NodeState state, String reason) && state == NodeState.WRONG_CERTIFICATE) return new ProbeResult.Rejected(state, reason);
+        String detail = response instanceof ProbeOutcome.Rejected(_, String rejection) ? "; " + rejection : "";
+        Liveness liveness = pendingLiveness.join();
         // The process is alive but its member service hangs, for example on a stalled disk. The group must continue without it.
-        if (life == Http.OK && answer instanceof ProbeOutcome.NoAnswer(_, Contact contact) && contact == Contact.MADE) {
-            return new ProbeResult.Silent("the process is running but does not respond to member probes: " + grpc.reason());
+        if (liveness == Liveness.OK && response instanceof ProbeOutcome.NoResponse(_, Contact contact) && contact == Contact.ESTABLISHED) {
+            return new ProbeResult.Unresponsive("the process is running but does not respond to member probes: " + grpc.reason());
         }
-        return switch (life) {
-            case OK -> new ProbeResult.HttpOnly("the node responds over HTTP but not over gRPC: " + grpc.reason() + more + "; make sure that its gRPC port is open: " + node.address().grpcPort());
-            case SECURE -> new ProbeResult.Refused(NodeState.WRONG_CERTIFICATE, "the node requires TLS, but its cluster address is http://; start it without --tls-certificate");
-            case REFUSED -> nobodyListens(node.address()) ? gone() : new ProbeResult.Silent(grpc.reason()); // a dying process closes its ports one at a time
-            case NO_ANSWER -> new ProbeResult.Silent(grpc.reason());
+        return switch (liveness) {
+            case OK -> new ProbeResult.HttpOnly("the node responds over HTTP but not over gRPC: " + grpc.reason() + detail + "; make sure that its gRPC port is open: " + node.address().grpcPort());
+            case TLS_REQUIRED -> new ProbeResult.Rejected(NodeState.WRONG_CERTIFICATE, "the node requires TLS, but its cluster address is http://; start it without --tls-certificate");
+            case REFUSED -> bothPortsRefuse(node.address()) ? connectionRefused() : new ProbeResult.Unresponsive(grpc.reason()); // a dying process closes its ports one at a time
+            case NO_RESPONSE -> new ProbeResult.Unresponsive(grpc.reason());
         };
     }
 
-    private static String detour(ShardClient node, ProbeOutcome.NoAnswer grpc) {
+    private static String fallbackReason(ShardClient node, ProbeOutcome.NoResponse grpc) {
         if (node.transport() == Transport.GRPC) return "";
         return "gRPC port " + node.address().grpcPort() + " cannot be reached from this coordinator (" + grpc.reason()
                 + "); reads and writes use HTTP instead; open the port, because replication and the cluster metadata require it";
     }
 
     /** The result of {@code GET /healthz}. */
-    enum Http { OK, SECURE, REFUSED, NO_ANSWER }
+    enum Liveness { OK, TLS_REQUIRED, REFUSED, NO_RESPONSE }
 
-    private static CompletableFuture<Http> lives(HttpClient http, String uri, Duration within) {
-        var request = HttpRequest.newBuilder(URI.create(uri + "/healthz")).timeout(within).build();
+    private static CompletableFuture<Liveness> checkLiveness(HttpClient http, String uri, Duration timeout) {
+        var request = HttpRequest.newBuilder(URI.create(uri + "/healthz")).timeout(timeout).build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .thenApply(answer -> switch (answer.statusCode()) {
-                    case 200 -> Http.OK;
-                    case 400 -> Http.SECURE; // a TLS port responds to plain HTTP with 400
-                    default -> Http.NO_ANSWER;
+                .thenApply(response -> switch (response.statusCode()) {
+                    case 200 -> Liveness.OK;
+                    case 400 -> Liveness.TLS_REQUIRED; // a TLS port responds to plain HTTP with 400
+                    default -> Liveness.NO_RESPONSE;
                 })
-                .exceptionally(failure -> failure instanceof CompletionException && failure.getCause() instanceof ConnectException ? Http.REFUSED : Http.NO_ANSWER)
-                .completeOnTimeout(Http.NO_ANSWER, within.toNanos(), TimeUnit.NANOSECONDS); // the request timeout does not cover DNS resolution
+                .exceptionally(failure -> failure instanceof CompletionException && failure.getCause() instanceof ConnectException ? Liveness.REFUSED : Liveness.NO_RESPONSE)
+                .completeOnTimeout(Liveness.NO_RESPONSE, timeout.toNanos(), TimeUnit.NANOSECONDS); // the request timeout does not cover DNS resolution
     }
 }

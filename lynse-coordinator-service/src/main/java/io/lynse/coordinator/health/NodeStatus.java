@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param reason the explanation for an operator, or empty if there is nothing to explain
  * @param breakerOpen whether the node has reached the failure threshold
  * @param report the node's response, or null if it did not respond
- * @param detour why calls to the node use HTTP, or empty if they use gRPC
+ * @param fallbackReason why calls to the node use HTTP, or empty if they use gRPC
  */
-public record NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen, @Nullable NodeReport report, String detour) {
+public record NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen, @Nullable NodeReport report, String fallbackReason) {
 
     /** Creates the status of a node that sent no report. */
     private NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen) {
@@ -31,15 +31,15 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
      */
     static NodeStatus of(MemberImage member, ProbeResult result, boolean unhealthy, String clusterId, ShardGroupId group, Epoch epoch) {
         return switch (result) {
-            case ProbeResult.Silent(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
-            case ProbeResult.NobodyListens(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
+            case ProbeResult.Unresponsive(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
+            case ProbeResult.ConnectionRefused(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
             case ProbeResult.HttpOnly(String reason) -> new NodeStatus(member, NodeState.GRPC_UNREACHABLE, reason, unhealthy);
-            case ProbeResult.Refused(NodeState state, String reason) -> new NodeStatus(member, state, reason, unhealthy);
-            case ProbeResult.Answered(NodeReport report, String detour) -> judged(member, report, unhealthy, clusterId, group, epoch).by(detour);
+            case ProbeResult.Rejected(NodeState state, String reason) -> new NodeStatus(member, state, reason, unhealthy);
+            case ProbeResult.Responded(NodeReport report, String fallbackReason) -> fromReport(member, report, unhealthy, clusterId, group, epoch).withFallbackReason(fallbackReason);
         };
     }
 
-    private static NodeStatus judged(MemberImage member, NodeReport report, boolean breakerOpen, String clusterId, ShardGroupId group, Epoch epoch) {
+    private static NodeStatus fromReport(MemberImage member, NodeReport report, boolean breakerOpen, String clusterId, ShardGroupId group, Epoch epoch) {
         if (!report.clusterId().isEmpty() && !report.clusterId().equals(clusterId)) {
             String reason = "the node belongs to cluster " + report.clusterId() + ", not to " + clusterId
                     + "; restart it with an empty data directory, or point this coordinator at that cluster";
@@ -58,23 +58,23 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
         }
         // A node that has seen a later epoch ignores this assignment. It joins once a promotion raises the group's epoch above its own.
         boolean waitsForEpoch = report.seenEpoch().compareTo(epoch) > 0;
-        if (report.clusterId().isEmpty() && !waitsForEpoch) return new NodeStatus(member, NodeState.NOT_JOINED, report.trouble(), breakerOpen, report, "");
-        return new NodeStatus(member, NodeState.HEALTHY, report.trouble(), breakerOpen, report, "");
+        if (report.clusterId().isEmpty() && !waitsForEpoch) return new NodeStatus(member, NodeState.NOT_JOINED, report.problem(), breakerOpen, report, "");
+        return new NodeStatus(member, NodeState.HEALTHY, report.problem(), breakerOpen, report, "");
     }
 
-    private NodeStatus by(String way) {
-        return new NodeStatus(member, state, reason, breakerOpen, report, way);
+    private NodeStatus withFallbackReason(String newReason) {
+        return new NodeStatus(member, state, reason, breakerOpen, report, newReason);
     }
 
     /** Returns this status as {@code copied_node}, with the reason why the metadata rejected the node. */
-    NodeStatus copied(String refusal) {
-        return new NodeStatus(member, NodeState.COPIED_NODE, refusal, breakerOpen, report, detour);
+    NodeStatus asCopiedNode(String rejection) {
+        return new NodeStatus(member, NodeState.COPIED_NODE, rejection, breakerOpen, report, fallbackReason);
     }
 
     /** Returns the transport over which the node responded, or null if it did not respond. */
     public @Nullable Transport transport() {
         if (report == null) return null;
-        return detour.isEmpty() ? Transport.GRPC : Transport.HTTP;
+        return fallbackReason.isEmpty() ? Transport.GRPC : Transport.HTTP;
     }
 
     /** Returns whether a node with a different id responds at this member's address. */
@@ -97,7 +97,7 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
         return state == NodeState.UNHEALTHY;
     }
 
-    public boolean healthy() {
+    public boolean isHealthy() {
         return state == NodeState.HEALTHY;
     }
 }

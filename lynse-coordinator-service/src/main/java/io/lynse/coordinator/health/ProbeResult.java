@@ -9,22 +9,22 @@ public sealed interface ProbeResult {
     /**
      * The node sent a report.
      *
-     * @param detour why calls to the node use HTTP; empty if they use gRPC
+     * @param fallbackReason why calls to the node use HTTP; empty if they use gRPC
      */
-    record Answered(NodeReport report, String detour) implements ProbeResult {}
+    record Responded(NodeReport report, String fallbackReason) implements ProbeResult {}
 
     /** The gRPC port is unreachable, and only the HTTP liveness check succeeds. */
     record HttpOnly(String reason) implements ProbeResult {}
 
     /** The node responds but cannot be used, because of a wrong API key, an incompatible version or a TLS failure. */
-    record Refused(NodeState state, String reason) implements ProbeResult {}
+    record Rejected(NodeState state, String reason) implements ProbeResult {}
 
     /** The host refused connections to both of the node's ports. */
-    record NobodyListens(String reason) implements ProbeResult {}
+    record ConnectionRefused(String reason) implements ProbeResult {}
 
-    record Silent(String reason) implements ProbeResult {}
+    record Unresponsive(String reason) implements ProbeResult {}
 
-    default boolean alive() {
-        return !(this instanceof Silent || this instanceof NobodyListens);
+    default boolean isAlive() {
+        return !(this instanceof Unresponsive || this instanceof ConnectionRefused);
     }
 }

@@ -12,11 +12,11 @@ import java.util.Optional;
 final class ReplicationLag {
 
     /** With one probe per second and steady writes, this covers about 17 minutes of lag. A longer lag is reported as that bound. */
-    private static final int ENDS_MAX = 1024;
+    private static final int SAMPLES_MAX = 1024;
 
-    private record End(Lsn lsn, long nanos) {}
+    private record Sample(Lsn lsn, long nanos) {}
 
-    private final ArrayDeque<End> ends = new ArrayDeque<>(); // the primary's last LSNs and when each was first seen, both ascending
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>(); // the primary's last LSNs and when each was first seen, both ascending
     private final Map<MemberImage, Lsn> members = new HashMap<>();
 
     /**
@@ -24,20 +24,20 @@ final class ReplicationLag {
      *
      * @param nanos the monotonic time of the report
      */
-    synchronized void primaryAt(Lsn last, long nanos) {
+    synchronized void recordPrimary(Lsn last, long nanos) {
         // A new primary may have a shorter log. Samples beyond its end no longer apply.
-        while (!ends.isEmpty() && ends.getLast().lsn().compareTo(last) > 0) ends.removeLast();
-        if (!ends.isEmpty() && ends.getLast().lsn().equals(last)) return;
-        ends.addLast(new End(last, nanos));
-        if (ends.size() > ENDS_MAX) ends.removeFirst();
+        while (!samples.isEmpty() && samples.getLast().lsn().compareTo(last) > 0) samples.removeLast();
+        if (!samples.isEmpty() && samples.getLast().lsn().equals(last)) return;
+        samples.addLast(new Sample(last, nanos));
+        if (samples.size() > SAMPLES_MAX) samples.removeFirst();
     }
 
-    synchronized void memberAt(MemberImage member, Lsn last) {
+    synchronized void recordMember(MemberImage member, Lsn last) {
         members.put(member, last);
     }
 
     /** Removes the positions of nodes that are no longer members. */
-    synchronized void keepOnly(Iterable<MemberImage> current) {
+    synchronized void retainMembers(Iterable<MemberImage> current) {
         var kept = new HashMap<MemberImage, Lsn>();
         for (MemberImage member : current) {
             Lsn last = members.get(member);
@@ -48,15 +48,15 @@ final class ReplicationLag {
     }
 
     /** Returns the member's lag, or empty until both it and the primary have reported. */
-    synchronized Optional<Behind> of(MemberImage member, long nanos) {
-        Lsn has = members.get(member);
-        if (has == null || ends.isEmpty()) return Optional.empty();
-        long entries = Math.max(0, ends.getLast().lsn().value() - has.value());
-        Duration time = ends.stream()
-                .filter(end -> end.lsn().compareTo(has) > 0)
+    synchronized Optional<MemberLag> lagOf(MemberImage member, long nanos) {
+        Lsn position = members.get(member);
+        if (position == null || samples.isEmpty()) return Optional.empty();
+        long entries = Math.max(0, samples.getLast().lsn().value() - position.value());
+        Duration time = samples.stream()
+                .filter(sample -> sample.lsn().compareTo(position) > 0)
                 .findFirst()
-                .map(end -> Duration.ofNanos(Math.max(0, nanos - end.nanos())))
+                .map(sample -> Duration.ofNanos(Math.max(0, nanos - sample.nanos())))
                 .orElse(Duration.ZERO);
-        return Optional.of(new Behind(entries, time));
+        return Optional.of(new MemberLag(entries, time));
     }
 }

@@ -8,22 +8,22 @@ import java.util.Optional;
 public interface Leadership {
 
     /** Returns the lease epoch if this coordinator is the leader right now. Callers must check again for every decision. */
-    Optional<LeaseEpoch> leads();
+    Optional<LeaseEpoch> heldLease();
 
     /** Returns the error for a request that needs a leader when there is none. It has LynseDB's text, followed by the cause if known. */
-    LynseError noLeader();
+    LynseError noLeaderError();
 
     /**
      * Releases the lease, because another coordinator is better placed to be the leader.
      *
      * @param reason the reason to log
      */
-    void giveUp(String reason);
+    void stepDown(String reason);
 
     /**
-     * Registers a listener that runs soon after each change of {@link #leads}.
+     * Registers a listener that runs soon after each change of {@link #heldLease}.
      *
      * @param listener must not block
      */
-    void whenChanged(Runnable listener);
+    void addListener(Runnable listener);
 }

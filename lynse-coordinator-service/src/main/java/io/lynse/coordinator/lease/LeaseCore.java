@@ -51,8 +51,8 @@ public final class LeaseCore {
     private long validUntil;
     private long renewedAt;
     private @Nullable Request request;
-    private LeaseEpoch givenUp = LeaseEpoch.NONE;
-    private long abstainsUntil;
+    private LeaseEpoch releasedEpoch = LeaseEpoch.NONE;
+    private long abstainUntil;
 
     public LeaseCore(Settings settings, LeaseImage.Holder self, long now) {
         this(settings, self, null, now);
@@ -70,7 +70,7 @@ public final class LeaseCore {
         observedAt = now;
         validUntil = now;
         renewedAt = now;
-        abstainsUntil = now;
+        abstainUntil = now;
     }
 
     /** Records the lease from a watched image or a proposal result. */
@@ -82,36 +82,36 @@ public final class LeaseCore {
     }
 
     /** Returns the lease epoch if this coordinator holds a valid lease. */
-    public Optional<LeaseEpoch> leads(long now) {
+    public Optional<LeaseEpoch> heldLease(long now) {
         return validUntil - now > 0 ? Optional.of(held) : Optional.empty();
     }
 
     /**
      * A lease that has not expired.
      *
-     * @param since nanoseconds since its last observed change; less than the duration
+     * @param ageNanos nanoseconds since its last observed change; less than the duration
      */
-    public record Running(LeaseImage.Holder holder, LeaseEpoch epoch, long since) {}
+    public record ActiveLease(LeaseImage.Holder holder, LeaseEpoch epoch, long ageNanos) {}
 
     /** Returns the current lease of any holder, unless it has expired on this coordinator's clock. */
-    public Optional<Running> running(long now) {
+    public Optional<ActiveLease> activeLease(long now) {
         LeaseImage.Holder holder = observed.holder();
-        long since = now - observedAt;
-        if (holder == null || holder.equals(predecessor) || since >= settings.duration().toNanos()) return Optional.empty();
-        return Optional.of(new Running(holder, observed.epoch(), since));
+        long ageNanos = now - observedAt;
+        if (holder == null || holder.equals(predecessor) || ageNanos >= settings.duration().toNanos()) return Optional.empty();
+        return Optional.of(new ActiveLease(holder, observed.epoch(), ageNanos));
     }
 
-    /** Returns the command to propose now, if any. The caller must then call {@link #answered} or {@link #failed}. */
-    public Optional<Command> due(long now) {
+    /** Returns the command to propose now, if any. The caller must then call {@link #onAccepted} or {@link #onFailed}. */
+    public Optional<Command> nextCommand(long now) {
         if (request != null) return Optional.empty();
         Command command;
-        if (leads(now).isPresent()) {
+        if (heldLease(now).isPresent()) {
             if (now - renewedAt < settings.renewal().toNanos()) return Optional.empty();
             command = new Command.RenewLease(self, held);
         } else {
             // There is no need to wait for a released lease, or for this process's own lease after an expiry or a lost response.
-            boolean free = running(now).isEmpty() || self.equals(observed.holder());
-            if (!free || abstainsUntil - now > 0) return Optional.empty();
+            boolean free = activeLease(now).isEmpty() || self.equals(observed.holder());
+            if (!free || abstainUntil - now > 0) return Optional.empty();
             command = new Command.AcquireLease(self, observed.epoch(), observed.renewals());
         }
         request = new Request(command, now);
@@ -119,11 +119,11 @@ public final class LeaseCore {
     }
 
     /** Records that the command was accepted, with the resulting lease. */
-    public void answered(LeaseImage lease, long now) {
+    public void onAccepted(LeaseImage lease, long now) {
         Request sent = request;
         request = null;
         observe(lease, now);
-        boolean mine = self.equals(lease.holder()) && lease.epoch().compareTo(givenUp) > 0;
+        boolean mine = self.equals(lease.holder()) && lease.epoch().compareTo(releasedEpoch) > 0;
         if (sent == null || !mine) return;
         held = lease.epoch();
         renewedAt = sent.sentAt;
@@ -131,7 +131,7 @@ public final class LeaseCore {
     }
 
     /** Records that the command was rejected or its outcome is unknown. A held lease keeps its original expiry. */
-    public void failed() {
+    public void onFailed() {
         request = null;
     }
 
@@ -140,12 +140,12 @@ public final class LeaseCore {
      *
      * <p>This coordinator then does not compete for two durations: one in case the release is lost, and one for another coordinator to acquire the lease. After that, a poorly connected leader is better than none.
      */
-    public Optional<Command> giveUp(long now) {
-        Optional<LeaseEpoch> leading = leads(now);
+    public Optional<Command> stepDown(long now) {
+        Optional<LeaseEpoch> leading = heldLease(now);
         if (leading.isEmpty()) return Optional.empty();
         validUntil = now;
-        givenUp = held; // a renewal in flight must not extend the lease
-        abstainsUntil = now + 2 * settings.duration().toNanos();
+        releasedEpoch = held; // a renewal in flight must not extend the lease
+        abstainUntil = now + 2 * settings.duration().toNanos();
         return Optional.of(new Command.ReleaseLease(self, held));
     }
 }

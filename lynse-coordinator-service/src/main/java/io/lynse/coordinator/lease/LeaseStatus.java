@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One coordinator's view of the leader and the other coordinators.
  *
- * @param leads whether this coordinator is the leader
+ * @param isLeader whether this coordinator is the leader
  * @param leader the holder of the current lease, or null if there is none
  * @param others the other coordinators that were seen within one lease duration
- * @param elder an older live process with the same id, which keeps this one from becoming the leader; null if there is none
+ * @param olderDuplicate an older live process with the same id, which keeps this one from becoming the leader; null if there is none
  */
-public record LeaseStatus(boolean leads, @Nullable Leader leader, List<CoordinatorImage> others, @Nullable CoordinatorImage elder) {
+public record LeaseStatus(boolean isLeader, @Nullable Leader leader, List<CoordinatorImage> others, @Nullable CoordinatorImage olderDuplicate) {
 
     /**
      * The holder of the lease.
@@ -34,6 +34,6 @@ public record LeaseStatus(boolean leads, @Nullable Leader leader, List<Coordinat
     /** Returns the role as shown in {@code /coordinator_status}. */
     public CoordinatorRole role() {
         if (others.isEmpty()) return CoordinatorRole.SINGLE;
-        return leads ? CoordinatorRole.LEADER : CoordinatorRole.STANDBY;
+        return isLeader ? CoordinatorRole.LEADER : CoordinatorRole.STANDBY;
     }
 }

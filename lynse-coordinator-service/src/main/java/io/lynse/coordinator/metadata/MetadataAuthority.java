@@ -18,7 +18,7 @@ public interface MetadataAuthority extends AutoCloseable {
      *
      * @return the latest image, which is not newer if the deadline passed first
      */
-    ClusterImage newerThan(ClusterImage known, Deadline deadline);
+    ClusterImage awaitNewer(ClusterImage known, Deadline deadline);
 
     /**
      * Waits for any change, including lease and coordinator changes, which do not increase the meta epoch.
@@ -26,14 +26,14 @@ public interface MetadataAuthority extends AutoCloseable {
      * @param known an image returned by {@link #image}
      * @return the latest image, which is still {@code known} if the deadline passed first
      */
-    ClusterImage otherThan(ClusterImage known, Deadline deadline);
+    ClusterImage awaitChange(ClusterImage known, Deadline deadline);
 
     /**
      * Returns an image that includes every change acknowledged before this call.
      *
      * @throws LynseException Unavailable if the metadata owners cannot confirm an image
      */
-    ClusterImage confirmed(Deadline deadline);
+    ClusterImage confirmedImage(Deadline deadline);
 
     /**
      * Proposes a command. On return, the change is durable and visible in {@link #image}.
@@ -57,7 +57,7 @@ public interface MetadataAuthority extends AutoCloseable {
     List<String> owners();
 
     /** Returns the health of the metadata owners. Never blocks. */
-    OwnersHealth ownersHealth();
+    QuorumHealth quorumHealth();
 
     @Override
     void close();

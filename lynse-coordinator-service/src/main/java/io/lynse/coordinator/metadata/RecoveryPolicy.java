@@ -33,10 +33,10 @@ final class RecoveryPolicy {
      *
      * @param owner its owner state, or null if it did not respond
      * @param member its member state, or null if it did not respond as a member of a shard group
-     * @param refusal why it rejected this coordinator, or null if it did not
+     * @param rejection why it rejected this coordinator, or null if it did not
      */
-    record Word(@Nullable OwnerState owner, @Nullable Member member, @Nullable String refusal) {
-        Word(@Nullable OwnerState owner, @Nullable Member member) {
+    record NodeResponse(@Nullable OwnerState owner, @Nullable Member member, @Nullable String rejection) {
+        NodeResponse(@Nullable OwnerState owner, @Nullable Member member) {
             this(owner, member, null);
         }
     }
@@ -68,26 +68,26 @@ final class RecoveryPolicy {
      * Makes the plan.
      *
      * @param wanted the new metadata owners
-     * @param words the response of every node in the configuration or the cache
+     * @param responses the response of every node in the configuration or the cache
      */
-    static Plan decide(ClusterImage cached, List<NodeAddress> wanted, Map<NodeAddress, Word> words) {
+    static Plan decide(ClusterImage cached, List<NodeAddress> wanted, Map<NodeAddress, NodeResponse> responses) {
         var problems = new ArrayList<String>();
         var owners = new ArrayList<OwnerState.Owner>();
         for (NodeAddress address : wanted) {
-            Word word = words.get(address);
-            if (word != null && word.owner() != null) owners.add(new OwnerState.Owner(word.owner().node(), address.grpcAddress()));
+            NodeResponse response = responses.get(address);
+            if (response != null && response.owner() != null) owners.add(new OwnerState.Owner(response.owner().node(), address.grpcAddress()));
         }
         String ids = cached.clusterId() + " " + cached.metaEpoch() + owners.stream().map(owner -> owner.node().value()).sorted().collect(Collectors.joining(" ", " ", ""));
         UUID group = UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8));
-        var answered = new HashMap<String, OwnerState>();
-        words.forEach((address, word) -> {
-            if (word.owner() != null) answered.put(address.grpcAddress(), word.owner());
+        var byAddress = new HashMap<String, OwnerState>();
+        responses.forEach((address, response) -> {
+            if (response.owner() != null) byAddress.put(address.grpcAddress(), response.owner());
         });
         var joining = new ArrayList<NodeAddress>();
-        words.forEach((address, word) -> {
-            OwnerState state = word.owner() == null ? null : word.owner().besides(answered);
-            if (word.refusal() != null) {
-                problems.add(address + ": " + word.refusal());
+        responses.forEach((address, response) -> {
+            OwnerState state = response.owner() == null ? null : response.owner().withoutLeftovers(byAddress);
+            if (response.rejection() != null) {
+                problems.add(address + ": " + response.rejection());
             } else if (state == null) {
                 problems.add(address + " did not respond and may still store the metadata. Start it or, if its machine is permanently lost, start an empty node at this address");
             } else if (state.group() == null) {
@@ -100,20 +100,20 @@ final class RecoveryPolicy {
                 problems.add(address + " already stores the metadata that was recovered from this cache: recovery is complete, so start the coordinator");
             }
         });
-        for (ShardGroupImage shards : cached.groups().values()) {
-            for (MemberImage member : shards.members()) {
-                Word word = words.get(NodeAddress.parse(member.uri()));
-                Member said = word == null ? null : word.member();
-                if (said == null) {
-                    problems.add(member.uri() + " did not report its state in shard group " + shards.id());
+        for (ShardGroupImage shardGroup : cached.groups().values()) {
+            for (MemberImage member : shardGroup.members()) {
+                NodeResponse response = responses.get(NodeAddress.parse(member.uri()));
+                Member memberState = response == null ? null : response.member();
+                if (memberState == null) {
+                    problems.add(member.uri() + " did not report its state in shard group " + shardGroup.id());
                     continue;
                 }
-                if (said.seen().value() > shards.epoch().value()) {
-                    problems.add(member.uri() + " has seen epoch " + said.seen() + " of shard group " + shards.id() + ", but the cache has epoch " + shards.epoch()
+                if (memberState.seen().value() > shardGroup.epoch().value()) {
+                    problems.add(member.uri() + " has seen epoch " + memberState.seen() + " of shard group " + shardGroup.id() + ", but the cache has epoch " + shardGroup.epoch()
                             + ": the cache predates a promotion. Use the cache of another coordinator");
                 }
-                if (said.largestCollectionId() >= cached.nextCollectionId()) {
-                    problems.add(member.uri() + " has collection " + said.largestCollectionId() + ", which is not in the cache: the cache predates that"
+                if (memberState.largestCollectionId() >= cached.nextCollectionId()) {
+                    problems.add(member.uri() + " has collection " + memberState.largestCollectionId() + ", which is not in the cache: the cache predates that"
                             + " collection. Use the cache of another coordinator");
                 }
             }

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.metadata;
 
-import io.lynse.coordinator.config.Json;
+import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -78,7 +78,7 @@ public final class StateDocument {
         document.put("cluster_id", image.clusterId());
         document.put("meta_epoch", image.metaEpoch());
         document.put("bucket_count", image.bucketCount());
-        document.put("write_mirror_replicas", image.durability().mirrors());
+        document.put("write_mirror_replicas", image.durability().synchronous());
         document.put("min_active_members", image.durability().minActiveMembers());
         document.put("next_collection_id", image.nextCollectionId());
         document.put("databases", List.copyOf(image.databases()));
@@ -122,7 +122,7 @@ public final class StateDocument {
             var entry = new TreeMap<String, @Nullable Object>();
             entry.put("uri", replica.member().uri());
             entry.put("node_id", nodeId(replica.member()));
-            entry.put("state", durability.shown(replica.state()));
+            entry.put("state", durability.stateText(replica.state()));
             replicas.add(entry);
         }
         out.put("replicas", replicas);
@@ -139,26 +139,26 @@ public final class StateDocument {
      *
      * @throws IllegalArgumentException with the key that is missing or invalid
      */
-    public static ClusterImage image(Json document) {
+    public static ClusterImage image(ConfigValue document) {
         document.requireObject();
         String format = document.get("format").text();
         if (!FORMAT.equals(format)) throw new IllegalArgumentException("format: expected \"" + FORMAT + "\", got " + format);
         int version = document.get("version").required("expected " + VERSION).integer(0);
         if (version != VERSION) throw new IllegalArgumentException("version: expected " + VERSION + ", got " + version + ": the file was written by another release");
         var groups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
-        for (Json entry : document.get("shard_groups").required("expected a list").elements()) {
+        for (ConfigValue entry : document.get("shard_groups").required("expected a list").elements()) {
             ShardGroupImage group = group(entry);
-            if (groups.put(group.id(), group) != null) throw entry.wrong("duplicate shard group " + group.id());
+            if (groups.put(group.id(), group) != null) throw entry.invalid("duplicate shard group " + group.id());
         }
         var collections = new TreeMap<String, CollectionImage>();
-        Json declared = document.get("collections");
+        ConfigValue declared = document.get("collections");
         for (String name : declared.keys()) collections.put(name, collection(declared.get(name), name, groups));
         return new ClusterImage(
                 document.get("cluster_id").requiredText(),
                 document.get("meta_epoch").required("expected a whole number").integer(0L),
                 document.get("bucket_count").required("expected a whole number").integer(0),
                 new Durability(document.get("write_mirror_replicas").bool(true), document.get("min_active_members").integer(1)),
-                new TreeSet<>(document.get("databases").elements().stream().map(Json::requiredText).toList()),
+                new TreeSet<>(document.get("databases").elements().stream().map(ConfigValue::requiredText).toList()),
                 collections,
                 groups,
                 document.get("next_collection_id").required("expected a whole number").integer(0L),
@@ -166,7 +166,7 @@ public final class StateDocument {
                 Map.of());
     }
 
-    private static ShardGroupImage group(Json entry) {
+    private static ShardGroupImage group(ConfigValue entry) {
         return new ShardGroupImage(
                 new ShardGroupId(entry.get("name").requiredText()),
                 member(entry.get("primary"), entry.get("primary_node_id")),
@@ -176,86 +176,86 @@ public final class StateDocument {
                 new Lsn(entry.get("floor_lsn").integer(0L)));
     }
 
-    private static ReplicaImage replica(Json entry) {
-        Json state = entry.get("state");
+    private static ReplicaImage replica(ConfigValue entry) {
+        ConfigValue state = entry.get("state");
         String text = state.requiredText();
         return new ReplicaImage(
                 member(entry.get("uri"), entry.get("node_id")),
                 // An asynchronous replica is never in the in-sync set.
                 text.equals("async")
                         ? ReplicaState.STALE
-                        : ReplicaState.named(text).orElseThrow(() -> state.wrong("expected active, stale, syncing or async, got '" + text + "'")));
+                        : ReplicaState.named(text).orElseThrow(() -> state.invalid("expected active, stale, syncing or async, got '" + text + "'")));
     }
 
-    private static MemberImage member(Json uri, Json nodeId) {
+    private static MemberImage member(ConfigValue uri, ConfigValue nodeId) {
         String node = nodeId.text();
         return new MemberImage(uri.address().uri(), node == null ? null : new NodeId(node));
     }
 
-    private static CollectionImage collection(Json entry, String key, Map<ShardGroupId, ShardGroupImage> groups) {
+    private static CollectionImage collection(ConfigValue entry, String key, Map<ShardGroupId, ShardGroupImage> groups) {
         int slash = key.indexOf('/');
-        if (slash < 0) throw entry.wrong("expected a key DATABASE/COLLECTION");
+        if (slash < 0) throw entry.invalid("expected a key DATABASE/COLLECTION");
         String mode = entry.get("index_mode").text();
-        Json parameters = entry.get("index_parameters");
-        String given = parameters.text();
+        ConfigValue parameters = entry.get("index_parameters");
+        String parametersText = parameters.text();
         return new CollectionImage(
                 new CollectionId(entry.get("collection_id").required("expected a whole number").integer(0L)),
                 new CollectionName(key.substring(0, slash), key.substring(slash + 1)),
                 entry.get("dim").integer(0),
                 elementType(entry.get("dtypes")),
                 entry.get("description").text(),
-                mode == null ? null : IndexMode.parse(mode).orElseThrow(() -> entry.get("index_mode").wrong("unknown index mode '" + mode + "'")),
-                given == null ? CollectionImage.NO_PARAMETERS : given,
+                mode == null ? null : IndexMode.parse(mode).orElseThrow(() -> entry.get("index_mode").invalid("unknown index mode '" + mode + "'")),
+                parametersText == null ? CollectionImage.NO_PARAMETERS : parametersText,
                 table(entry, groups),
                 entry.get("next_id").integer(0L));
     }
 
-    private static ElementType elementType(Json dtypes) {
+    private static ElementType elementType(ConfigValue dtypes) {
         String text = dtypes.text();
         for (ElementType type : ElementType.values()) {
             if (text == null || type.text().equals(text)) return type;
         }
-        throw dtypes.wrong("expected float32 or float16, got '" + text + "'");
+        throw dtypes.invalid("expected float32 or float16, got '" + text + "'");
     }
 
     /** Parses a routing table in the compact or the full form. */
-    private static BucketTable table(Json entry, Map<ShardGroupId, ShardGroupImage> groups) {
-        Json compact = entry.get("bucket_groups");
-        if (compact.absent()) return BucketTable.of(names(entry.get("bucket_to_group").required("expected a list"), groups));
+    private static BucketTable table(ConfigValue entry, Map<ShardGroupId, ShardGroupImage> groups) {
+        ConfigValue compact = entry.get("bucket_groups");
+        if (compact.isAbsent()) return BucketTable.of(names(entry.get("bucket_to_group").required("expected a list"), groups));
         List<ShardGroupId> names = names(compact, groups);
-        Json count = entry.get("bucket_count");
+        ConfigValue count = entry.get("bucket_count");
         int buckets = count.required("expected a whole number").integer(0);
-        if (buckets < 1) throw count.wrong("expected at least one bucket");
-        Json numbers = entry.get("bucket_numbers");
+        if (buckets < 1) throw count.invalid("expected at least one bucket");
+        ConfigValue numbers = entry.get("bucket_numbers");
         String text = numbers.text();
         return text == null ? BucketTable.striped(names, buckets) : table(numbers, text, names, buckets);
     }
 
-    private static BucketTable table(Json numbers, String text, List<ShardGroupId> groups, int buckets) {
+    private static BucketTable table(ConfigValue numbers, String text, List<ShardGroupId> groups, int buckets) {
         ByteBuffer bytes;
         try {
             bytes = ByteBuffer.wrap(Base64.getDecoder().decode(text));
-        } catch (IllegalArgumentException damaged) {
-            throw numbers.wrong("expected base64");
+        } catch (IllegalArgumentException malformed) {
+            throw numbers.invalid("expected base64");
         }
-        if (bytes.remaining() != buckets * Short.BYTES) throw numbers.wrong("expected two bytes for each of " + buckets + " buckets, got " + bytes.remaining());
+        if (bytes.remaining() != buckets * Short.BYTES) throw numbers.invalid("expected two bytes for each of " + buckets + " buckets, got " + bytes.remaining());
         var names = new ArrayList<ShardGroupId>(buckets);
         while (bytes.hasRemaining()) {
             short number = bytes.getShort();
-            if (number < 0 || number >= groups.size()) throw numbers.wrong("invalid group index " + number);
+            if (number < 0 || number >= groups.size()) throw numbers.invalid("invalid group index " + number);
             names.add(groups.get(number));
         }
         return BucketTable.of(names);
     }
 
-    private static List<ShardGroupId> names(Json list, Map<ShardGroupId, ShardGroupImage> groups) {
+    private static List<ShardGroupId> names(ConfigValue list, Map<ShardGroupId, ShardGroupImage> groups) {
         var names = new ArrayList<ShardGroupId>();
-        for (Json name : list.elements()) {
+        for (ConfigValue name : list.elements()) {
             var group = new ShardGroupId(name.requiredText());
-            if (!groups.containsKey(group)) throw name.wrong("unknown shard group '" + group + "'");
+            if (!groups.containsKey(group)) throw name.invalid("unknown shard group '" + group + "'");
             names.add(group);
         }
-        if (names.isEmpty()) throw list.wrong("expected at least one bucket");
+        if (names.isEmpty()) throw list.invalid("expected at least one bucket");
         return names;
     }
 }

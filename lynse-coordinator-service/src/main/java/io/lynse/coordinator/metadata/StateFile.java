@@ -1,7 +1,7 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ConfigException;
-import io.lynse.coordinator.config.Json;
+import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import java.io.IOException;
@@ -33,12 +33,12 @@ import tools.jackson.databind.json.JsonMapper;
 public final class StateFile implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final DefaultIndenter TWO_BLANKS = new DefaultIndenter("  ", "\n");
+    private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
     private static final ObjectWriter PRETTY = JSON.writer()
-            .with(new DefaultPrettyPrinter().withObjectIndenter(TWO_BLANKS).withArrayIndenter(TWO_BLANKS));
+            .with(new DefaultPrettyPrinter().withObjectIndenter(INDENTER).withArrayIndenter(INDENTER));
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-    private static final int WORD_BYTES_MAX = 1024;
+    private static final int HOLDER_BYTES_MAX = 1024;
 
     private final Path path;
     private final FileChannel lockChannel;
@@ -58,7 +58,7 @@ public final class StateFile implements AutoCloseable {
     public static StateFile open(Path path) {
         Path absolute = path.toAbsolutePath().normalize();
         try {
-            Files.createDirectories(folder(absolute));
+            Files.createDirectories(parentDirectory(absolute));
             FileChannel channel = FileChannel.open(
                     lockPath(absolute), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             FileLock lock = tryLock(channel);
@@ -78,16 +78,16 @@ public final class StateFile implements AutoCloseable {
 
     /** The result of reading the file. */
     public sealed interface Content {
-        record Nothing() implements Content {}
+        record Missing() implements Content {}
 
         record Image(ClusterImage image) implements Content {}
 
         /**
          * The file is truncated, corrupt or in another format.
          *
-         * @param what describes the problem
+         * @param reason describes the problem
          */
-        record Damaged(String what) implements Content {}
+        record Corrupt(String reason) implements Content {}
     }
 
     /**
@@ -96,18 +96,18 @@ public final class StateFile implements AutoCloseable {
      * @throws ConfigException on an I/O error
      */
     public Content read() {
-        if (!Files.exists(path)) return new Content.Nothing();
+        if (!Files.exists(path)) return new Content.Missing();
         try {
-            return new Content.Image(StateDocument.image(new Json("", JSON.readTree(Files.readAllBytes(path)))));
+            return new Content.Image(StateDocument.image(new ConfigValue("", JSON.readTree(Files.readAllBytes(path)))));
         } catch (IOException unreadable) {
             throw new ConfigException("cluster state " + path + " cannot be read: " + unreadable);
         } catch (JacksonException malformed) {
             var at = malformed.getLocation();
-            return new Content.Damaged((at == null ? "" : "line " + at.getLineNr() + ": ") + "not JSON: " + Json.complaint(malformed));
-        } catch (LynseException wrong) {
-            return new Content.Damaged(wrong.error().message());
-        } catch (IllegalArgumentException wrong) {
-            return new Content.Damaged(String.valueOf(wrong.getMessage()));
+            return new Content.Corrupt((at == null ? "" : "line " + at.getLineNr() + ": ") + "not JSON: " + ConfigValue.parserMessage(malformed));
+        } catch (LynseException invalid) {
+            return new Content.Corrupt(invalid.error().message());
+        } catch (IllegalArgumentException invalid) {
+            return new Content.Corrupt(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -118,15 +118,15 @@ public final class StateFile implements AutoCloseable {
      */
     public void write(ClusterImage image) {
         byte[] bytes = PRETTY.writeValueAsBytes(StateDocument.compact(image));
-        Path aside = path.resolveSibling(path.getFileName() + ".tmp");
+        Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
         try {
-            try (var out = FileChannel.open(aside, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-                var rest = ByteBuffer.wrap(bytes);
-                while (rest.hasRemaining()) out.write(rest);
+            try (var out = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                var remaining = ByteBuffer.wrap(bytes);
+                while (remaining.hasRemaining()) out.write(remaining);
                 out.force(true);
             }
-            Files.move(aside, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (var directory = FileChannel.open(folder(path), StandardOpenOption.READ)) {
+            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            try (var directory = FileChannel.open(parentDirectory(path), StandardOpenOption.READ)) {
                 directory.force(true);
             }
         } catch (IOException failed) {
@@ -142,23 +142,23 @@ public final class StateFile implements AutoCloseable {
      * @param incarnation the incarnation of this process
      * @return the incarnation of the previous holder if it is known to be dead, otherwise empty
      */
-    public Optional<String> takenBy(String incarnation) {
+    public Optional<String> recordHolder(String incarnation) {
         try {
-            String here = " " + Files.readAttributes(lockPath(path), BasicFileAttributes.class).fileKey() + " " + machineStart();
-            var bytes = ByteBuffer.allocate((int) Math.min(lockChannel.size(), WORD_BYTES_MAX));
+            String fingerprint = " " + Files.readAttributes(lockPath(path), BasicFileAttributes.class).fileKey() + " " + bootId();
+            var bytes = ByteBuffer.allocate((int) Math.min(lockChannel.size(), HOLDER_BYTES_MAX));
             lockChannel.read(bytes, 0);
             String before = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
             lockChannel.truncate(0);
-            lockChannel.write(StandardCharsets.UTF_8.encode(incarnation + here), 0);
+            lockChannel.write(StandardCharsets.UTF_8.encode(incarnation + fingerprint), 0);
             lockChannel.force(true);
-            return before.endsWith(here) && before.length() > here.length() ? Optional.of(before.substring(0, before.length() - here.length())) : Optional.empty();
+            return before.endsWith(fingerprint) && before.length() > fingerprint.length() ? Optional.of(before.substring(0, before.length() - fingerprint.length())) : Optional.empty();
         } catch (IOException failed) {
             throw new UncheckedIOException("cluster state " + path + " cannot be taken over", failed);
         }
     }
 
     /** Returns the kernel's boot id. If there is none, returns a random value that matches no earlier holder. */
-    private static String machineStart() throws IOException {
+    private static String bootId() throws IOException {
         return Files.isReadable(BOOT_ID) ? Files.readString(BOOT_ID).strip() : UUID.randomUUID().toString();
     }
 
@@ -175,7 +175,7 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    private static Path folder(Path absolute) {
+    private static Path parentDirectory(Path absolute) {
         Path parent = absolute.getParent();
         if (parent == null) throw new ConfigException("cluster state " + absolute + " is not a file path");
         return parent;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.operate;
 
-import io.lynse.coordinator.lease.LedCommands;
+import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
@@ -18,13 +18,13 @@ import java.util.List;
 public final class GroupService {
 
     private final MetadataAuthority authority;
-    private final LedCommands commands;
-    private final JoiningNodes joining;
+    private final LeaderCommands commands;
+    private final JoinValidator joinValidator;
 
-    public GroupService(MetadataAuthority authority, LedCommands commands, ShardClients shards) {
+    public GroupService(MetadataAuthority authority, LeaderCommands commands, ShardClients shards) {
         this.authority = authority;
         this.commands = commands;
-        this.joining = new JoiningNodes(shards);
+        this.joinValidator = new JoinValidator(shards);
     }
 
     /**
@@ -36,16 +36,16 @@ public final class GroupService {
     public ShardGroupImage add(ShardGroupId group, NodeAddress primary, List<NodeAddress> replicas, Deadline deadline) {
         ClusterImage image = authority.image();
         int members = 1 + replicas.size();
-        int least = image.durability().minActiveMembers();
+        int minimum = image.durability().minActiveMembers();
         // Checked here and not in the state machine, because replaying an old Raft log must produce the same decisions.
-        if (members < least && !image.groups().containsKey(group)) {
-            throw new LynseException(LynseError.invalid("replicas", "min_active_members is " + least + ", but shard group " + group + " would have " + members
+        if (members < minimum && !image.groups().containsKey(group)) {
+            throw new LynseException(LynseError.invalid("replicas", "min_active_members is " + minimum + ", but shard group " + group + " would have " + members
                     + (members == 1 ? " member" : " members") + ": it could never accept a write"));
         }
-        joining.require("primary", primary, group, image, deadline);
+        joinValidator.validate("primary", primary, group, image, deadline);
         var uris = new ArrayList<String>();
         for (NodeAddress replica : replicas) {
-            joining.require("replicas[" + uris.size() + "]", replica, group, image, deadline);
+            joinValidator.validate("replicas[" + uris.size() + "]", replica, group, image, deadline);
             uris.add(replica.uri());
         }
         return commands.propose(new Command.AddGroup(group, primary.uri(), uris), deadline).image().group(group);

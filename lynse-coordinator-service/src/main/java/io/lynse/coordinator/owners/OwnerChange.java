@@ -21,21 +21,21 @@ record OwnerChange(UUID group, List<OwnerState.Owner> expected, List<OwnerState.
         joining = List.copyOf(joining);
     }
 
-    static OwnerChange of(Committed now, List<OwnerState.Owner> wanted, List<OwnerState.Owner> joining) {
-        return new OwnerChange(now.group(), now.owners(), wanted, joining);
+    static OwnerChange of(CommittedOwners current, List<OwnerState.Owner> wanted, List<OwnerState.Owner> joining) {
+        return new OwnerChange(current.group(), current.owners(), wanted, joining);
     }
 
     /** Returns the owners to send the request to, in order. Prefers those that stay, because a different node may now be at a departing owner's address. */
-    List<OwnerState.Owner> asked() {
+    List<OwnerState.Owner> recipients() {
         List<OwnerState.Owner> staying = expected.stream().filter(wanted::contains).toList();
         return staying.isEmpty() ? expected : staying;
     }
 
     /** Returns a change that removes one owner, adds one, or both. */
-    static OwnerChange swap(Committed now, OwnerState.@Nullable Owner leaves, OwnerState.@Nullable Owner comes, boolean joins) {
-        var wanted = new ArrayList<>(now.owners());
-        if (leaves != null) wanted.remove(leaves);
-        if (comes != null) wanted.add(comes);
-        return of(now, wanted, comes != null && joins ? List.of(comes) : List.of());
+    static OwnerChange swap(CommittedOwners current, OwnerState.@Nullable Owner removed, OwnerState.@Nullable Owner added, boolean mustJoin) {
+        var wanted = new ArrayList<>(current.owners());
+        if (removed != null) wanted.remove(removed);
+        if (added != null) wanted.add(added);
+        return of(current, wanted, added != null && mustJoin ? List.of(added) : List.of());
     }
 }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The status of the metadata owners at the last poll.
  *
  * @param owners the owners; empty if no node reported the membership
- * @param troubles the problems; empty if all owners are healthy
+ * @param problems the problems; empty if all owners are healthy
  * @param warnings conditions that are not failures, but that an operator should know about
  */
-public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<String> warnings) {
+public record OwnersStatus(List<OwnerInfo> owners, List<Problem> problems, List<String> warnings) {
 
     static final OwnersStatus UNKNOWN = new OwnersStatus(List.of(), List.of(), List.of());
 
@@ -29,13 +29,13 @@ public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<Strin
      * The status of one owner.
      *
      * @param uri the owner's URI, or null if its address matches no node of the cluster
-     * @param answer the id of the node that responds at the address, or null if none does
+     * @param respondingNode the id of the node that responds at the address, or null if none does
      */
-    public record Seen(String address, @Nullable String uri, NodeId node, @Nullable NodeId answer, RaftRole role) {}
+    public record OwnerInfo(String address, @Nullable String uri, NodeId node, @Nullable NodeId respondingNode, RaftRole role) {}
 
     public OwnersStatus {
         owners = List.copyOf(owners);
-        troubles = List.copyOf(troubles);
+        problems = List.copyOf(problems);
         warnings = List.copyOf(warnings);
     }
 
@@ -46,19 +46,19 @@ public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<Strin
      * @param nodes resolves a gRPC address to a node
      */
     static OwnersStatus of(
-            Committed now, List<Problem> troubles, Map<String, OwnerState> heard, List<NodeAddress> configured, Function<String, @Nullable NodeAddress> nodes) {
-        var seen = new ArrayList<Seen>();
-        for (OwnerState.Owner owner : now.owners()) {
-            OwnerState there = heard.get(owner.address());
+            CommittedOwners current, List<Problem> problems, Map<String, OwnerState> states, List<NodeAddress> configured, Function<String, @Nullable NodeAddress> nodes) {
+        var infos = new ArrayList<OwnerInfo>();
+        for (OwnerState.Owner owner : current.owners()) {
+            OwnerState state = states.get(owner.address());
             NodeAddress node = nodes.apply(owner.address());
-            seen.add(new Seen(owner.address(), node == null ? null : node.uri(), owner.node(), there == null ? null : there.node(), there == null ? RaftRole.NONE : there.role()));
+            infos.add(new OwnerInfo(owner.address(), node == null ? null : node.uri(), owner.node(), state == null ? null : state.node(), state == null ? RaftRole.NONE : state.role()));
         }
-        return new OwnersStatus(seen, troubles, warnings(now, configured));
+        return new OwnersStatus(infos, problems, warnings(current, configured));
     }
 
-    private static List<String> warnings(Committed now, List<NodeAddress> configured) {
+    private static List<String> warnings(CommittedOwners current, List<NodeAddress> configured) {
         var warnings = new ArrayList<String>();
-        Set<String> committed = now.owners().stream().map(OwnerState.Owner::address).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> committed = current.owners().stream().map(OwnerState.Owner::address).collect(Collectors.toCollection(TreeSet::new));
         Set<String> listed = configured.stream().map(NodeAddress::grpcAddress).collect(Collectors.toCollection(TreeSet::new));
         if (!listed.equals(committed)) {
             warnings.add("the metadata owners are " + committed + " (gRPC addresses), but the configuration lists " + listed
@@ -67,7 +67,7 @@ public record OwnersStatus(List<Seen> owners, List<Problem> troubles, List<Strin
         return warnings;
     }
 
-    public boolean degraded() {
-        return !troubles.isEmpty();
+    public boolean isDegraded() {
+        return !problems.isEmpty();
     }
 }

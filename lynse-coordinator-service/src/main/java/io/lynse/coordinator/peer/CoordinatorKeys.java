@@ -17,10 +17,10 @@ public record CoordinatorKeys(@Nullable String api, ApiKeys shard) {
     /**
      * Returns whether a header value authenticates a coordinator.
      *
-     * @param given the header value, or null if it is absent
+     * @param headerValue the header value, or null if it is absent
      */
-    public boolean proves(@Nullable String given) {
-        return shard.letIn(given);
+    public boolean accepts(@Nullable String headerValue) {
+        return shard.accepts(headerValue);
     }
 
     /** Omits the key values. */

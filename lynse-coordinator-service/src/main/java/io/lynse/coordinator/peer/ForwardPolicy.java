@@ -13,7 +13,7 @@ public final class ForwardPolicy {
     public static final String PROXIED = "X-Lynse-Coordinator-Proxy";
 
     /** The value of {@link #PROXIED} in the response of a coordinator that did not execute a forwarded request. */
-    public static final String NOT_DONE = "not done";
+    public static final String NOT_EXECUTED = "not done";
 
     /** The response header with the meta epoch of the leader's image after it executed a forwarded request. */
     public static final String META_EPOCH = "X-Lynse-Meta-Epoch";
@@ -21,20 +21,20 @@ public final class ForwardPolicy {
     public static final LynseError CANNOT_PROXY = new LynseError.Unavailable("coordinator is standby and cannot proxy this request", Duration.ofSeconds(1));
 
     /** The routes that create, drop or alter. Any coordinator serves the other data routes from its own image. */
-    private static final Set<String> CONTROL = Set.of("/create_database", "/drop_database", "/delete_database", "/required_collection", "/drop_collection",
+    private static final Set<String> CONTROL_PATHS = Set.of("/create_database", "/drop_database", "/delete_database", "/required_collection", "/drop_collection",
             "/update_collection_description", "/update_description", "/build_index", "/remove_index",
             "/create_vector_field", "/build_vector_field_index", "/remove_vector_field_index");
 
-    private static final String OPERATOR = "/cluster/";
+    private static final String OPERATOR_PREFIX = "/cluster/";
 
     private ForwardPolicy() {}
 
     public sealed interface Decision {
-        record Here() implements Decision {}
+        record HandleLocally() implements Decision {}
 
-        record ToLeader(String uri) implements Decision {}
+        record Forward(String uri) implements Decision {}
 
-        record Refused(LynseError error) implements Decision {}
+        record Reject(LynseError error) implements Decision {}
 
         /** There is no leader now, but there may be one soon. */
         record NoLeader() implements Decision {}
@@ -46,23 +46,23 @@ public final class ForwardPolicy {
      * @param path the raw request path
      */
     public static boolean isControl(String path) {
-        return CONTROL.contains(path) || path.startsWith(OPERATOR);
+        return CONTROL_PATHS.contains(path) || path.startsWith(OPERATOR_PREFIX);
     }
 
     /**
      * Decides what to do with a control request.
      *
      * @param self this coordinator's address
-     * @param leads whether this coordinator is the leader
+     * @param isLeader whether this coordinator is the leader
      * @param leader the holder of the current lease, or null if there is none
      * @param proxied whether another coordinator forwarded the request
      */
-    public static Decision decide(String self, boolean leads, LeaseStatus.@Nullable Leader leader, boolean proxied) {
-        if (leads) return new Decision.Here();
-        if (proxied) return new Decision.Refused(CANNOT_PROXY);
+    public static Decision decide(String self, boolean isLeader, LeaseStatus.@Nullable Leader leader, boolean proxied) {
+        if (isLeader) return new Decision.HandleLocally();
+        if (proxied) return new Decision.Reject(CANNOT_PROXY);
         // This coordinator's own lease has expired, or the leader has not announced its address yet.
         if (leader == null || leader.self() || leader.uri().isEmpty()) return new Decision.NoLeader();
         // If two coordinators share an address, the request would loop back here.
-        return leader.uri().equals(self) ? new Decision.Refused(CANNOT_PROXY) : new Decision.ToLeader(leader.uri());
+        return leader.uri().equals(self) ? new Decision.Reject(CANNOT_PROXY) : new Decision.Forward(leader.uri());
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.coordinator.shardclient.Distrust;
+import io.lynse.coordinator.shardclient.TlsFailure;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 /** Forwards a request to the leader coordinator and returns its response unchanged. */
 public final class Forwarder {
 
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * A request to forward.
@@ -34,21 +34,21 @@ public final class Forwarder {
     /**
      * Forwards one request.
      *
-     * @param trust verifies the leader's TLS certificate
+     * @param sslContext verifies the leader's TLS certificate
      * @return the response, or empty if the request was not executed because the connection failed or the target is no longer the leader
      * @throws LynseException OutcomeUnknown if the request was sent but no response arrived in time
      */
-    public static Optional<HttpResponse<byte[]>> forward(String leader, Request request, Deadline deadline, SSLContext trust) {
+    public static Optional<HttpResponse<byte[]>> forward(String leader, Request request, Deadline deadline, SSLContext sslContext) {
         var out = build(leader, request).timeout(Duration.ofNanos(Math.max(1, deadline.remainingNanos())));
         // Use a new client, and thus a new connection, each time. If a pooled connection had been closed, it would be unknown whether the request was sent. Forwarded requests are rare, so the cost is acceptable.
-        try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX).sslContext(trust).build()) {
-            HttpResponse<byte[]> answer = client.send(out.build(), HttpResponse.BodyHandlers.ofByteArray());
-            return answer.headers().firstValue(ForwardPolicy.PROXIED).filter(ForwardPolicy.NOT_DONE::equals).isPresent() ? Optional.empty() : Optional.of(answer);
+        try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT).sslContext(sslContext).build()) {
+            HttpResponse<byte[]> response = client.send(out.build(), HttpResponse.BodyHandlers.ofByteArray());
+            return response.headers().firstValue(ForwardPolicy.PROXIED).filter(ForwardPolicy.NOT_EXECUTED::equals).isPresent() ? Optional.empty() : Optional.of(response);
         } catch (ConnectException | HttpConnectTimeoutException notSent) {
             return Optional.empty();
         } catch (IOException broken) {
-            String distrust = Distrust.reason(broken);
-            if (distrust != null) throw new LynseException(new LynseError.Unavailable("cannot forward the request to the leader coordinator at " + leader + ": " + distrust, Duration.ofSeconds(1)), broken);
+            String tlsFailure = TlsFailure.reason(broken);
+            if (tlsFailure != null) throw new LynseException(new LynseError.Unavailable("cannot forward the request to the leader coordinator at " + leader + ": " + tlsFailure, Duration.ofSeconds(1)), broken);
             throw new LynseException(new LynseError.OutcomeUnknown("the request was forwarded to the leader coordinator at " + leader + ", but no response arrived: " + broken), broken);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.coordinator.health.Peers;
+import io.lynse.coordinator.health.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.http.tls.Tls;
 import java.net.URI;
@@ -14,23 +14,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends messages to the HTTP port of other coordinators. An undeliverable message is dropped, and its sender repeats it later. */
-public final class HttpPeers implements Peers, AutoCloseable {
+public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpPeers.class);
 
     /** The route on which a coordinator receives peer messages. */
     public static final String PATH = "/internal/coordinator";
 
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Limits the messages in flight if a coordinator hangs. Further messages are dropped. */
-    private static final int UNDER_WAY_MAX = 64;
+    private static final int IN_FLIGHT_MAX = 64;
 
     private final String self;
     private final Supplier<LeaseStatus> status;
     private final CoordinatorKeys keys;
-    private final Semaphore underWay = new Semaphore(UNDER_WAY_MAX);
+    private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
     private final HttpClient client;
 
     /**
@@ -44,51 +44,51 @@ public final class HttpPeers implements Peers, AutoCloseable {
         this.self = self;
         this.status = status;
         this.keys = keys;
-        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX).sslContext(tls.context()).build();
+        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT).sslContext(tls.context()).build();
     }
 
     @Override
-    public void toLeader(Message message) {
+    public void sendToLeader(Message message) {
         LeaseStatus.Leader leader = status.get().leader();
         if (leader != null && !leader.self() && !leader.uri().isEmpty()) send(leader.uri(), message);
     }
 
     @Override
-    public void toOthers(Message message) {
+    public void broadcast(Message message) {
         status.get().others().forEach(other -> send(other.uri(), message));
     }
 
     /** The address comes from a message, so it is used only if a coordinator has announced it. */
     @Override
-    public void to(String uri, Message message) {
+    public void sendTo(String uri, Message message) {
         if (status.get().others().stream().anyMatch(other -> other.uri().equals(uri))) send(uri, message);
     }
 
     private void send(String uri, Message message) {
-        if (uri.equals(self) || !underWay.tryAcquire()) return;
+        if (uri.equals(self) || !inFlight.tryAcquire()) return;
         HttpRequest request;
         try {
             request = request(uri, message);
-        } catch (IllegalArgumentException noAddress) {
-            underWay.release();
-            log.atWarn().addKeyValue("coordinator", uri).addKeyValue("reason", noAddress.getMessage()).log("a coordinator announced an invalid address");
+        } catch (IllegalArgumentException invalidAddress) {
+            inFlight.release();
+            log.atWarn().addKeyValue("coordinator", uri).addKeyValue("reason", invalidAddress.getMessage()).log("a coordinator announced an invalid address");
             return;
         }
-        client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).whenComplete((answer, failure) -> {
-            underWay.release();
+        client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).whenComplete((response, failure) -> {
+            inFlight.release();
             if (failure != null) log.atDebug().addKeyValue("coordinator", uri).addKeyValue("reason", failure.toString()).log("failed to send a message to a coordinator");
-            else if (answer.statusCode() / 100 != 2) {
-                log.atWarn().addKeyValue("coordinator", uri).addKeyValue("status", answer.statusCode())
+            else if (response.statusCode() / 100 != 2) {
+                log.atWarn().addKeyValue("coordinator", uri).addKeyValue("status", response.statusCode())
                         .log("a coordinator rejected a message; all coordinators need the same --api-key and --shard-api-key");
             }
         });
     }
 
     private HttpRequest request(String uri, Message message) {
-        var request = HttpRequest.newBuilder(URI.create(uri + PATH)).timeout(ANSWER_MAX).header("Content-Type", "application/json");
+        var request = HttpRequest.newBuilder(URI.create(uri + PATH)).timeout(RESPONSE_TIMEOUT).header("Content-Type", "application/json");
         if (keys.api() != null) request.header("Authorization", "Bearer " + keys.api());
         if (keys.shard().own() != null) request.header(CoordinatorKeys.HEADER, keys.shard().own());
-        return request.POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.bytes(message))).build();
+        return request.POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.encode(message))).build();
     }
 
     @Override

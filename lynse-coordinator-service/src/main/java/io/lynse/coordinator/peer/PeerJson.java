@@ -1,7 +1,7 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.coordinator.health.GroupWatch;
-import io.lynse.coordinator.health.Peers.Message;
+import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.health.CoordinatorPeers.Message;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.NodeId;
@@ -20,18 +20,18 @@ public final class PeerJson {
 
     private PeerJson() {}
 
-    static byte[] bytes(Message message) {
+    static byte[] encode(Message message) {
         ObjectNode out = JSON.createObjectNode().put("group", message.group().value());
         switch (message) {
-            case Message.Doubted _ -> out.put("kind", "doubted");
-            case Message.ForWatch(_, GroupWatch.Event.Suspected(String uri)) -> out.put("kind", "suspected").put("uri", uri);
-            case Message.ForWatch(_, GroupWatch.Event.ReachedByOther(String uri)) -> out.put("kind", "reached").put("uri", uri);
-            case Message.ForWatch(_, GroupWatch.Event.MetByOther(String uri, NodeId node)) -> out.put("kind", "met").put("uri", uri).put("node_id", node.value());
-            case Message.ForWatch(_, GroupWatch.Event.Asked(String by, List<String> uris)) -> {
-                var list = out.put("kind", "asked").put("by", by).putArray("uris");
+            case Message.CatalogSuspected _ -> out.put("kind", "doubted");
+            case Message.MonitorEvent(_, GroupMonitorCore.Event.Suspected(String uri)) -> out.put("kind", "suspected").put("uri", uri);
+            case Message.MonitorEvent(_, GroupMonitorCore.Event.ReachedByPeer(String uri)) -> out.put("kind", "reached").put("uri", uri);
+            case Message.MonitorEvent(_, GroupMonitorCore.Event.NodeSeenByPeer(String uri, NodeId node)) -> out.put("kind", "met").put("uri", uri).put("node_id", node.value());
+            case Message.MonitorEvent(_, GroupMonitorCore.Event.ProbeRequested(String requester, List<String> uris)) -> {
+                var list = out.put("kind", "asked").put("by", requester).putArray("uris");
                 uris.forEach(list::add);
             }
-            case Message.ForWatch(_, GroupWatch.Event own) -> throw new IllegalArgumentException("not a message for other coordinators: " + own);
+            case Message.MonitorEvent(_, GroupMonitorCore.Event localEvent) -> throw new IllegalArgumentException("not a message for other coordinators: " + localEvent);
         }
         return JSON.writeValueAsBytes(out);
     }
@@ -41,42 +41,42 @@ public final class PeerJson {
      *
      * @throws LynseException InvalidArgument with the name of the invalid field
      */
-    public static Message message(byte[] body) {
+    public static Message decode(byte[] body) {
         JsonNode in;
         try {
             in = JSON.readTree(body);
-        } catch (JacksonException none) {
-            throw new LynseException(LynseError.invalid("body", "invalid JSON: " + none.getOriginalMessage()), none);
+        } catch (JacksonException malformed) {
+            throw new LynseException(LynseError.invalid("body", "invalid JSON: " + malformed.getOriginalMessage()), malformed);
         }
         var group = new ShardGroupId(text(in, "group"));
         String kind = text(in, "kind");
         return switch (kind) {
-            case "doubted" -> new Message.Doubted(group);
-            case "suspected" -> new Message.ForWatch(group, new GroupWatch.Event.Suspected(text(in, "uri")));
-            case "reached" -> new Message.ForWatch(group, new GroupWatch.Event.ReachedByOther(text(in, "uri")));
-            case "met" -> new Message.ForWatch(group, new GroupWatch.Event.MetByOther(text(in, "uri"), new NodeId(text(in, "node_id"))));
-            case "asked" -> new Message.ForWatch(group, new GroupWatch.Event.Asked(text(in, "by"), texts(in, "uris")));
-            default -> throw wrong("kind", "unknown message kind: " + kind);
+            case "doubted" -> new Message.CatalogSuspected(group);
+            case "suspected" -> new Message.MonitorEvent(group, new GroupMonitorCore.Event.Suspected(text(in, "uri")));
+            case "reached" -> new Message.MonitorEvent(group, new GroupMonitorCore.Event.ReachedByPeer(text(in, "uri")));
+            case "met" -> new Message.MonitorEvent(group, new GroupMonitorCore.Event.NodeSeenByPeer(text(in, "uri"), new NodeId(text(in, "node_id"))));
+            case "asked" -> new Message.MonitorEvent(group, new GroupMonitorCore.Event.ProbeRequested(text(in, "by"), texts(in, "uris")));
+            default -> throw invalid("kind", "unknown message kind: " + kind);
         };
     }
 
     private static String text(JsonNode in, String field) {
         JsonNode value = in.path(field);
-        if (!value.isString() || value.stringValue().isBlank()) throw wrong(field, "expected a string");
+        if (!value.isString() || value.stringValue().isBlank()) throw invalid(field, "expected a string");
         return value.stringValue();
     }
 
     private static List<String> texts(JsonNode in, String field) {
-        if (!in.path(field).isArray()) throw wrong(field, "expected a list of strings");
+        if (!in.path(field).isArray()) throw invalid(field, "expected a list of strings");
         var texts = new ArrayList<String>();
         for (JsonNode value : in.path(field)) {
-            if (!value.isString()) throw wrong(field, "expected a list of strings");
+            if (!value.isString()) throw invalid(field, "expected a list of strings");
             texts.add(value.stringValue());
         }
         return texts;
     }
 
-    private static LynseException wrong(String field, String reason) {
+    private static LynseException invalid(String field, String reason) {
         return new LynseException(LynseError.invalid(field, field + ": " + reason));
     }
 }

@@ -6,7 +6,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.ShardGroupId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,20 +20,20 @@ import java.util.function.Function;
 /** The entry point for calls to shard groups. Retryable failures are retried within the request's deadline, which lets a request outlast a failover. {@link ReadAttempts} and {@link WriteAttempts} define the retry policies. */
 public final class GroupCalls implements AutoCloseable {
 
-    private final Reach reach;
+    private final NodeCaller caller;
     private final GroupReads reads;
     private final PrimaryCalls writes;
     private final MirroredReads searches;
     private final MirroredReads rows;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    public GroupCalls(MetadataAuthority authority, ShardClients shards, Suspicions suspicions, Patience patience) {
-        this.reach = new Reach(authority, shards, suspicions);
-        var confirmation = new ImageConfirmation(authority, patience.detection());
-        this.reads = new GroupReads(reach, authority, confirmation, patience);
-        this.writes = new PrimaryCalls(reach, confirmation, patience.writes());
-        this.searches = new MirroredReads(reach, threads, System::nanoTime);
-        this.rows = new MirroredReads(reach, threads, System::nanoTime);
+    public GroupCalls(MetadataAuthority authority, ShardClients shards, FailureReports failureReports, RetryTimeouts timeouts) {
+        this.caller = new NodeCaller(authority, shards, failureReports);
+        var refresher = new ImageRefresher(authority, timeouts.detection());
+        this.reads = new GroupReads(caller, authority, refresher, timeouts);
+        this.writes = new PrimaryCalls(caller, refresher, timeouts.writes());
+        this.searches = new MirroredReads(caller, threads, System::nanoTime);
+        this.rows = new MirroredReads(caller, threads, System::nanoTime);
     }
 
     /** One call to the primary, fenced by the epoch in the image. */
@@ -45,26 +45,26 @@ public final class GroupCalls implements AutoCloseable {
     /**
      * Reads from a group, with retries.
      *
-     * @param reading the read options; also records if the result could not be confirmed
+     * @param context the read options; also records if the result could not be confirmed
      * @throws LynseException a member's error; or Unavailable, with the group's name, if no member can be reached
      */
-    public <T> T read(ShardGroupId group, AttemptMax attemptMax, Reading reading, Deadline deadline, ReadAttempt<T> attempt) {
-        return reads.read(group, attemptMax, reading, deadline, attempt);
+    public <T> T read(ShardGroupId group, AttemptTimeouts attemptTimeout, ReadContext context, Deadline deadline, ReadAttempt<T> attempt) {
+        return reads.read(group, attemptTimeout, context, deadline, attempt);
     }
 
     /**
      * Offers a completed search for repetition on replicas; see {@link MirroredReads}. Does not block.
      *
-     * @param took the duration of the original search
+     * @param elapsed the duration of the original search
      * @param attempt must request a small result, and must not use memory that is freed with the original request
      */
-    public void mirrorSearch(List<ShardGroupId> groups, Duration took, ReadAttempt<?> attempt) {
-        searches.offer(groups, took, attempt);
+    public void mirrorSearch(List<ShardGroupId> groups, Duration elapsed, ReadAttempt<?> attempt) {
+        searches.offer(groups, elapsed, attempt);
     }
 
     /** Like {@link #mirrorSearch}, for row reads. They are throttled separately, because they can far outnumber searches. */
-    public void mirrorRead(ShardGroupId group, Duration took, ReadAttempt<?> attempt) {
-        rows.offer(List.of(group), took, attempt);
+    public void mirrorRead(ShardGroupId group, Duration elapsed, ReadAttempt<?> attempt) {
+        rows.offer(List.of(group), elapsed, attempt);
     }
 
     public ReadCounts readCounts() {
@@ -72,8 +72,8 @@ public final class GroupCalls implements AutoCloseable {
     }
 
     /** Runs a call other than a write on the primary, with retries. */
-    public <T> T onPrimary(ShardGroupId group, Duration attemptMax, Deadline deadline, Attempt<T> attempt) {
-        return writes.until(group, attemptMax, deadline, _ -> false, done(attempt));
+    public <T> T onPrimary(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<T> attempt) {
+        return writes.callWithRetry(group, attemptTimeout, deadline, _ -> false, done(attempt));
     }
 
     private static <T> PrimaryCalls.Attempt<EntryOutcome<T>> done(Attempt<T> attempt) {
@@ -88,8 +88,8 @@ public final class GroupCalls implements AutoCloseable {
      * @param attempt must send the same request, including its write id, every time
      * @throws LynseException the group's rejection; Unavailable or Overloaded if the write was certainly not applied; OutcomeUnknown otherwise
      */
-    public <T> T write(ShardGroupId group, Duration attemptMax, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
-        return writes.until(group, attemptMax, deadline, _ -> false, attempt);
+    public <T> T write(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
+        return writes.callWithRetry(group, attemptTimeout, deadline, _ -> false, attempt);
     }
 
     /**
@@ -97,8 +97,8 @@ public final class GroupCalls implements AutoCloseable {
      *
      * @throws LynseException as for {@link #write}, and NotFound
      */
-    public <T> T repair(ShardGroupId group, Duration attemptMax, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
-        return writes.until(group, attemptMax, deadline, error -> error instanceof LynseError.NotFound, attempt);
+    public <T> T repair(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
+        return writes.callWithRetry(group, attemptTimeout, deadline, error -> error instanceof LynseError.NotFound, attempt);
     }
 
     /** The outcome of one of several parallel calls. */
@@ -114,7 +114,7 @@ public final class GroupCalls implements AutoCloseable {
         var running = new ArrayList<Future<Result<T>>>(items.size());
         for (I item : items) running.add(threads.submit(() -> result(item, call)));
         var results = new ArrayList<Result<T>>(items.size());
-        for (Future<Result<T>> future : running) results.add(finished(future));
+        for (Future<Result<T>> future : running) results.add(awaitResult(future));
         return results;
     }
 
@@ -123,7 +123,7 @@ public final class GroupCalls implements AutoCloseable {
      *
      * @throws LynseException the first failure in item order
      */
-    public <I, T> List<T> all(List<I> items, Function<I, T> call) {
+    public <I, T> List<T> allOrThrow(List<I> items, Function<I, T> call) {
         var values = new ArrayList<T>(items.size());
         for (Result<T> result : inParallel(items, call)) {
             switch (result) {
@@ -142,11 +142,11 @@ public final class GroupCalls implements AutoCloseable {
         }
     }
 
-    private static <T> Result<T> finished(Future<Result<T>> future) {
+    private static <T> Result<T> awaitResult(Future<Result<T>> future) {
         try {
             return future.get();
-        } catch (ExecutionException bug) {
-            throw new IllegalStateException("unexpected error in a call to a shard group", bug.getCause());
+        } catch (ExecutionException unexpected) {
+            throw new IllegalStateException("unexpected error in a call to a shard group", unexpected.getCause());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             return new Result.Failed<>(new LynseError.OutcomeUnknown("this coordinator is shutting down"));
@@ -155,7 +155,7 @@ public final class GroupCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        reach.close();
+        caller.close();
         threads.shutdownNow();
     }
 }

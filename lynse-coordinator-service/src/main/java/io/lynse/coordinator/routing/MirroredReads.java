@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 final class MirroredReads {
 
     /** Slower reads are not mirrored, because the cluster is busy or cold. */
-    private static final Duration QUICK = Duration.ofMillis(100);
+    private static final Duration MIRRORED_DURATION_MAX = Duration.ofMillis(100);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
 
@@ -34,9 +34,9 @@ final class MirroredReads {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
     /** The pause as a multiple of the mirrored read's duration. */
-    private static final int PAUSE = 39;
+    private static final int PAUSE_FACTOR = 39;
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * A group's current pause.
@@ -45,7 +45,7 @@ final class MirroredReads {
      */
     private record Pause(long version, long endsNanos) {}
 
-    private final Reach reach;
+    private final NodeCaller caller;
     private final Executor threads;
     private final LongSupplier nanos;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -56,8 +56,8 @@ final class MirroredReads {
      *
      * @param nanos a monotonic clock such as {@link System#nanoTime}
      */
-    MirroredReads(Reach reach, Executor threads, LongSupplier nanos) {
-        this.reach = reach;
+    MirroredReads(NodeCaller caller, Executor threads, LongSupplier nanos) {
+        this.caller = caller;
         this.threads = threads;
         this.nanos = nanos;
     }
@@ -65,14 +65,14 @@ final class MirroredReads {
     /**
      * Mirrors the read in the background if one is due.
      *
-     * @param took the duration of the original read
+     * @param elapsed the duration of the original read
      */
-    void offer(List<ShardGroupId> groups, Duration took, GroupReads.Attempt<?> read) {
-        if (took.compareTo(QUICK) > 0 || groups.stream().noneMatch(this::isDue) || !running.compareAndSet(false, true)) return;
+    void offer(List<ShardGroupId> groups, Duration elapsed, GroupReads.Attempt<?> read) {
+        if (elapsed.compareTo(MIRRORED_DURATION_MAX) > 0 || groups.stream().noneMatch(this::isDue) || !running.compareAndSet(false, true)) return;
         try {
             threads.execute(() -> {
                 try {
-                    for (ShardGroupId group : groups) if (isDue(group)) mirror(reach.image().group(group), read);
+                    for (ShardGroupId group : groups) if (isDue(group)) mirror(caller.image().group(group), read);
                 } finally {
                     running.set(false);
                 }
@@ -84,30 +84,30 @@ final class MirroredReads {
 
     private boolean isDue(ShardGroupId group) {
         Pause pause = pauses.get(group);
-        return pause == null || nanos.getAsLong() - pause.endsNanos() >= 0 || pause.version() != reach.image().group(group).version();
+        return pause == null || nanos.getAsLong() - pause.endsNanos() >= 0 || pause.version() != caller.image().group(group).version();
     }
 
     private void mirror(ShardGroupImage group, GroupReads.Attempt<?> read) {
-        long begun = nanos.getAsLong();
+        long start = nanos.getAsLong();
         try {
-            atReplica(group, read);
+            readFromReplica(group, read);
         } finally {
             long now = nanos.getAsLong();
-            pauses.put(group.id(), new Pause(group.version(), now + Math.clamp(PAUSE * (now - begun), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
+            pauses.put(group.id(), new Pause(group.version(), now + Math.clamp(PAUSE_FACTOR * (now - start), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
         }
     }
 
-    private void atReplica(ShardGroupImage group, GroupReads.Attempt<?> read) {
+    private void readFromReplica(ShardGroupImage group, GroupReads.Attempt<?> read) {
         ShardGroupId id = group.id();
         List<MemberImage> replicas = group.activeMembers().stream()
-                .filter(member -> !member.equals(group.primary()) && member.bound() && !reach.suspicions().silent(member.uri()))
+                .filter(member -> !member.equals(group.primary()) && member.bound() && !caller.failureReports().isUnresponsive(member.uri()))
                 .toList();
         if (replicas.isEmpty()) return;
         MemberImage replica = replicas.get(ThreadLocalRandom.current().nextInt(replicas.size()));
         var fence = new ReadFence(id, group.epoch(), Confirmation.NONE); // unconfirmed, so the primary is not involved
         try {
-            reach.call(new GroupFence(id, group.epoch()), replica.uri(), true, node -> read.run(node, fence, Deadline.after(ANSWER_MAX)));
-        } catch (LynseException unanswered) {
+            caller.call(new GroupFence(id, group.epoch()), replica.uri(), true, node -> read.run(node, fence, Deadline.after(READ_TIMEOUT)));
+        } catch (LynseException ignored) {
             // Ignore the failure. The client already has its result.
         }
     }

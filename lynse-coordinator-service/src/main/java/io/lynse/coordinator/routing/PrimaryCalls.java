@@ -19,21 +19,21 @@ import java.util.function.Predicate;
 final class PrimaryCalls {
 
     /** The minimum time left for a retry after a rejection. A retry that timed out would turn a definite rejection into an unknown outcome. */
-    private static final Duration ANSWER_MIN = Duration.ofMillis(100);
+    private static final Duration ATTEMPT_TIME_MIN = Duration.ofMillis(100);
 
-    private final Reach reach;
-    private final ImageConfirmation confirmation;
-    private final Duration patience;
+    private final NodeCaller caller;
+    private final ImageRefresher refresher;
+    private final Duration retryTimeout;
 
     /**
      * Creates the retry loop.
      *
-     * @param patience how long to retry while the write has certainly not been applied
+     * @param retryTimeout how long to retry while the write has certainly not been applied
      */
-    PrimaryCalls(Reach reach, ImageConfirmation confirmation, Duration patience) {
-        this.reach = reach;
-        this.confirmation = confirmation;
-        this.patience = patience;
+    PrimaryCalls(NodeCaller caller, ImageRefresher refresher, Duration retryTimeout) {
+        this.caller = caller;
+        this.refresher = refresher;
+        this.retryTimeout = retryTimeout;
     }
 
     /** One call to the primary, fenced by the epoch in the image. */
@@ -44,71 +44,71 @@ final class PrimaryCalls {
     /**
      * Calls the primary until it succeeds or fails permanently.
      *
-     * @param last selects normally retryable errors that must not be retried
+     * @param isFinal selects normally retryable errors that must not be retried
      * @throws LynseException the rejection; NotFound if the target was dropped; Unavailable or Overloaded if the call was certainly not applied within the retry timeout; OutcomeUnknown at the deadline
      */
-    <T> T until(ShardGroupId group, Duration attemptMax, Deadline deadline, Predicate<LynseError> last, Attempt<EntryOutcome<T>> attempt) {
-        try (var request = reach.slow().begin(group)) {
-            return until(group, attemptMax, deadline, last, attempt, request);
+    <T> T callWithRetry(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Predicate<LynseError> isFinal, Attempt<EntryOutcome<T>> attempt) {
+        try (var request = caller.slowRequestLog().begin(group)) {
+            return callWithRetry(group, attemptTimeout, deadline, isFinal, attempt, request);
         }
     }
 
-    private <T> T until(
-            ShardGroupId group, Duration attemptMax, Deadline deadline, Predicate<LynseError> last, Attempt<EntryOutcome<T>> attempt,
-            SlowRequests.Request request) {
+    private <T> T callWithRetry(
+            ShardGroupId group, Duration attemptTimeout, Deadline deadline, Predicate<LynseError> isFinal, Attempt<EntryOutcome<T>> attempt,
+            SlowRequestLog.Request request) {
         if (deadline.passed()) {
             throw new LynseException(new LynseError.Unavailable("the request's deadline passed before it was sent to shard group " + group + "", Duration.ofSeconds(1)));
         }
-        Deadline patient = deadline.atMost(patience);
-        Lsn before = Lsn.NONE;
+        Deadline retryDeadline = deadline.atMost(retryTimeout);
+        Lsn committedBefore = Lsn.NONE;
         WriteAttempts attempts = WriteAttempts.FIRST;
-        var pauses = new Pauses();
-        ClusterImage image = reach.image();
+        var backoff = new Backoff();
+        ClusterImage image = caller.image();
         LynseError failure;
         while (true) {
             switch (attempts.next(image.group(group))) {
                 case Next.Send(MemberImage primary, var epoch) -> {
                     Verdict verdict;
-                    var first = new GroupFence(group, epoch);
-                    if (!attempts.mayBeAppended()) before = reach.suspicions().committed(group); // no attempt has been appended yet
+                    var baseFence = new GroupFence(group, epoch);
+                    if (!attempts.mayBeAppended()) committedBefore = caller.failureReports().committedLsn(group); // no attempt has been appended yet
                     // Omit the LSN if no member has reported one. With LSN 0, any long log would reject the retry as outside its deduplication window.
-                    GroupFence fence = attempts.mayBeAppended() && !before.equals(Lsn.NONE) ? first.repeating(before) : first;
+                    GroupFence fence = attempts.mayBeAppended() && !committedBefore.equals(Lsn.NONE) ? baseFence.asRetry(committedBefore) : baseFence;
                     try {
-                        EntryOutcome<T> outcome = reach.call(
-                                fence, primary.uri(), false, node -> attempt.run(node, fence, deadline.atMost(attemptMax)));
-                        if (!(outcome instanceof EntryOutcome.Refused<T>(LynseError refusal))) return outcome.orThrow();
-                        failure = refusal;
-                        verdict = attempts.decided(refusal, epoch);
+                        EntryOutcome<T> outcome = caller.call(
+                                fence, primary.uri(), false, node -> attempt.run(node, fence, deadline.atMost(attemptTimeout)));
+                        if (!(outcome instanceof EntryOutcome.Rejected<T>(LynseError rejection))) return outcome.orThrow();
+                        failure = rejection;
+                        verdict = attempts.onApplyFailed(rejection, epoch);
                     } catch (LynseException failed) {
                         failure = failed.error();
-                        verdict = failure instanceof LynseError.OutcomeUnknown ? new Verdict.Again(attempts.unanswered()) : attempts.refused(failure, epoch);
+                        verdict = failure instanceof LynseError.OutcomeUnknown ? new Verdict.Retry(attempts.onUnknownOutcome()) : attempts.onRejected(failure, epoch);
                     }
-                    if (!(verdict instanceof Verdict.Again(WriteAttempts next)) || last.test(failure)) throw Reach.named(group, new LynseException(failure));
+                    if (!(verdict instanceof Verdict.Retry(WriteAttempts next)) || isFinal.test(failure)) throw NodeCaller.withGroupName(group, new LynseException(failure));
                     attempts = next;
-                    reach.tell(group, primary.uri(), failure);
+                    caller.reportFailure(group, primary.uri(), failure);
                 }
                 case Next.Wait() -> {
                     String uri = image.group(group).primary().uri();
                     failure = new LynseError.Unavailable(uri + " has not joined the cluster yet", Duration.ofSeconds(1));
-                    reach.suspicions().node(uri);
+                    caller.failureReports().reportNode(uri);
                 }
             }
-            request.failed(failure);
+            request.recordFailure(failure);
             // An interrupted thread stops, because it could not back off.
-            boolean over = attempts.mayBeAppended() ? deadline.passed() : patient.passed();
-            if (over || Thread.currentThread().isInterrupted()) throw new LynseException(atEnd(group, attempts, failure));
-            if (WriteAttempts.isNotThereYet(failure)) confirmation.ask(); // the target may have been dropped without the image showing it yet
-            image = reach.newerThan(image, pauses.after(failure, image.group(group).epoch()), attempts.mayBeAppended() ? deadline : patient);
-            if (WriteAttempts.isGone(failure, image)) throw new LynseException(failure);
-            boolean late = !attempts.mayBeAppended() && deadline.remainingNanos() < ANSWER_MIN.toNanos();
-            if (late) throw new LynseException(atEnd(group, attempts, failure));
+            boolean expired = attempts.mayBeAppended() ? deadline.passed() : retryDeadline.passed();
+            if (expired || Thread.currentThread().isInterrupted()) throw new LynseException(finalError(group, attempts, failure));
+            if (WriteAttempts.isMissingFromGroup(failure)) refresher.requestRefresh(); // the target may have been dropped without the image showing it yet
+            image = caller.awaitNewer(image, backoff.nextDelay(failure, image.group(group).epoch()), attempts.mayBeAppended() ? deadline : retryDeadline);
+            if (WriteAttempts.isDropped(failure, image)) throw new LynseException(failure);
+            boolean tooLateToRetry = !attempts.mayBeAppended() && deadline.remainingNanos() < ATTEMPT_TIME_MIN.toNanos();
+            if (tooLateToRetry) throw new LynseException(finalError(group, attempts, failure));
         }
     }
 
-    private LynseError atEnd(ShardGroupId group, WriteAttempts attempts, LynseError failure) {
+    private LynseError finalError(ShardGroupId group, WriteAttempts attempts, LynseError failure) {
         if (attempts.mayBeAppended()) {
-            return new LynseError.OutcomeUnknown(attempts.atDeadline(group.value()).message() + ": " + reach.reason(group, failure));
+            return new LynseError.OutcomeUnknown(attempts.deadlineError(group.value()).message() + ": " + caller.reason(group, failure));
         }
-        return failure instanceof LynseError.Overloaded ? failure : reach.unavailable(group, failure);
+        return failure instanceof LynseError.Overloaded ? failure : caller.unavailable(group, failure);
     }
 }

@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A result that the primary serves or confirms is preferred, and the read waits while a promotion is possible. If no promotion is possible and no member has returned a confirmed result, the in-sync members are asked for their committed data. That result is marked as unconfirmed.
  *
- * @param need the confirmation that the caller requires
+ * @param requirement the confirmation that the caller requires
  * @param start the index of the first in-sync member to try
  * @param failed the number of failed attempts
- * @param asked the number of failed attempts per member
+ * @param failuresByMember the number of failed attempts per member
  */
-public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, Integer> asked) {
+public record ReadAttempts(Requirement requirement, int start, int failed, Map<MemberImage, Integer> failuresByMember) {
 
     public ReadAttempts {
-        asked = Map.copyOf(asked);
+        failuresByMember = Map.copyOf(failuresByMember);
     }
 
-    public enum Need {
+    public enum Requirement {
         /** Only the primary may serve the read, after all in-sync members have confirmed its epoch. There is no fallback. */
         STRONG,
         /** The primary serves the read, or an in-sync replica does with the primary's confirmation. */
@@ -39,21 +39,21 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
 
     /** The next step. */
     public sealed interface Next {
-        record Ask(MemberImage member, Epoch epoch) implements Next {}
+        record Read(MemberImage member, Epoch epoch) implements Next {}
 
         /**
          * Read without confirmation.
          *
          * @param reason the value of the {@code X-Lynse-Unconfirmed} response header
          */
-        record AskUnconfirmed(MemberImage member, Epoch epoch, String reason) implements Next {}
+        record ReadUnconfirmed(MemberImage member, Epoch epoch, String reason) implements Next {}
 
         /** No member can be called yet. Wait briefly for a newer image. */
         record Wait() implements Next {}
     }
 
-    public static ReadAttempts first(Need need, int start) {
-        return new ReadAttempts(need, need == Need.STRONG ? 0 : start, 0, Map.of());
+    public static ReadAttempts first(Requirement requirement, int start) {
+        return new ReadAttempts(requirement, requirement == Requirement.STRONG ? 0 : start, 0, Map.of());
     }
 
     /**
@@ -61,62 +61,62 @@ public record ReadAttempts(Need need, int start, int failed, Map<MemberImage, In
      *
      * @param member the member that failed, or null if none could be called
      */
-    public ReadAttempts after(@Nullable MemberImage member) {
-        var more = new HashMap<>(asked);
-        if (member != null) more.merge(member, 1, Integer::sum);
-        return new ReadAttempts(need, start, failed + 1, more);
+    public ReadAttempts afterFailure(@Nullable MemberImage member) {
+        var counts = new HashMap<>(failuresByMember);
+        if (member != null) counts.merge(member, 1, Integer::sum);
+        return new ReadAttempts(requirement, start, failed + 1, counts);
     }
 
     /**
      * Returns the next step.
      *
      * @param group the group in the latest image
-     * @param silent tests whether a member missed its last probe; such members are tried last
+     * @param unresponsive tests whether a member missed its last probe; such members are tried last
      * @param noPromotion why no promotion is possible, or empty if one may happen
      */
-    public Next next(ShardGroupImage group, Predicate<MemberImage> silent, Optional<String> noPromotion) {
-        List<MemberImage> members = askable(group, silent);
+    public Next next(ShardGroupImage group, Predicate<MemberImage> unresponsive, Optional<String> noPromotion) {
+        List<MemberImage> members = eligibleMembers(group, unresponsive);
         if (members.isEmpty()) return new Next.Wait();
-        members.sort(Comparator.comparing(member -> asked.getOrDefault(member, 0)));
-        if (need != Need.STRONG && noPromotion.isPresent()) {
-            List<MemberImage> there = members.stream().anyMatch(silent.negate()) ? members.stream().filter(silent.negate()).toList() : members;
+        members.sort(Comparator.comparing(member -> failuresByMember.getOrDefault(member, 0)));
+        if (requirement != Requirement.STRONG && noPromotion.isPresent()) {
+            List<MemberImage> preferred = members.stream().anyMatch(unresponsive.negate()) ? members.stream().filter(unresponsive.negate()).toList() : members;
             // Each of these members has already failed to return a confirmed result.
-            if (there.stream().allMatch(asked::containsKey)) return new Next.AskUnconfirmed(there.getFirst(), group.epoch(), noPromotion.get());
+            if (preferred.stream().allMatch(failuresByMember::containsKey)) return new Next.ReadUnconfirmed(preferred.getFirst(), group.epoch(), noPromotion.get());
         }
-        return new Next.Ask(members.getFirst(), group.epoch());
+        return new Next.Read(members.getFirst(), group.epoch());
     }
 
     /** Returns whether all eligible members have been tried equally often. */
-    public boolean isRound(ShardGroupImage group) {
-        int members = askable(group, _ -> false).size();
+    public boolean isRoundComplete(ShardGroupImage group) {
+        int members = eligibleMembers(group, _ -> false).size();
         return members == 0 || failed % members == 0;
     }
 
     /** Returns whether another attempt may succeed. A client error is never retried. Overload, timeouts and internal errors are retried until every member has been tried. A sole member gets a second attempt after a timeout, because its response may have been lost. */
-    public boolean mayGoBetter(ShardGroupImage group, LynseError failure) {
+    public boolean isRetryable(ShardGroupImage group, LynseError failure) {
         return switch (failure) {
             case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _ -> true;
-            case LynseError.NotFound _ -> WriteAttempts.isNotThereYet(failure);
-            case LynseError.Overloaded _, LynseError.Internal _ -> failed < askable(group, _ -> false).size();
-            case LynseError.DeadlineExceeded _ -> failed < tooSlowMax(group);
+            case LynseError.NotFound _ -> WriteAttempts.isMissingFromGroup(failure);
+            case LynseError.Overloaded _, LynseError.Internal _ -> failed < eligibleMembers(group, _ -> false).size();
+            case LynseError.DeadlineExceeded _ -> failed < maxTimeouts(group);
             default -> false;
         };
     }
 
     /** Returns whether a timeout of the next attempt would end the read. */
-    public boolean isLast(ShardGroupImage group) {
-        return failed + 1 >= tooSlowMax(group);
+    public boolean isLastAttempt(ShardGroupImage group) {
+        return failed + 1 >= maxTimeouts(group);
     }
 
-    private int tooSlowMax(ShardGroupImage group) {
-        return Math.max(2, askable(group, _ -> false).size());
+    private int maxTimeouts(ShardGroupImage group) {
+        return Math.max(2, eligibleMembers(group, _ -> false).size());
     }
 
-    private List<MemberImage> askable(ShardGroupImage group, Predicate<MemberImage> silent) {
-        var members = new ArrayList<>(need == Need.STRONG ? List.of(group.primary()) : group.activeMembers());
+    private List<MemberImage> eligibleMembers(ShardGroupImage group, Predicate<MemberImage> unresponsive) {
+        var members = new ArrayList<>(requirement == Requirement.STRONG ? List.of(group.primary()) : group.activeMembers());
         Collections.rotate(members, -start);
         members.removeIf(member -> !member.bound());
-        members.sort(Comparator.comparing(silent::test));
+        members.sort(Comparator.comparing(unresponsive::test));
         return members;
     }
 }

@@ -10,7 +10,7 @@ public final class ReadCounts {
     private final LongAdder unconfirmed = new LongAdder();
     private final LongAdder retried = new LongAdder();
 
-    void answered(boolean isPrimary) {
+    void recordServed(boolean isPrimary) {
         (isPrimary ? byPrimary : byReplica).increment();
     }
 
@@ -31,7 +31,7 @@ public final class ReadCounts {
     }
 
     /** Returns the number of reads that were marked as unconfirmed. */
-    public long unconfirmedAnswers() {
+    public long unconfirmedReads() {
         return unconfirmed.sum();
     }
 

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The retry state of one write to one group. Every attempt carries the same write id, so a group that has already applied the write returns its cached result.
  *
  * @param mayBeAppended whether an earlier attempt got no response; if so, a later rejection does not make the outcome definite
- * @param tried the epoch of the last rejected attempt, or {@link Epoch#NONE}
+ * @param lastRejectedEpoch the epoch of the last rejected attempt, or {@link Epoch#NONE}
  */
-public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseError lastRefusal) {
+public record WriteAttempts(boolean mayBeAppended, Epoch lastRejectedEpoch, @Nullable LynseError lastRejection) {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -30,7 +30,7 @@ public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseE
 
     /** Whether to retry after a failed attempt. */
     public sealed interface Verdict {
-        record Again(WriteAttempts next) implements Verdict {}
+        record Retry(WriteAttempts next) implements Verdict {}
 
         record Failed(LynseError error) implements Verdict {}
     }
@@ -41,28 +41,28 @@ public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseE
     }
 
     /** Handles a response that says that the entry was not appended. */
-    public Verdict refused(LynseError error, Epoch epoch) {
+    public Verdict onRejected(LynseError error, Epoch epoch) {
         return switch (error) {
             case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _, LynseError.Overloaded _ ->
-                new Verdict.Again(new WriteAttempts(mayBeAppended, epoch, error));
-            case LynseError.NotFound _ when isNotThereYet(error) -> new Verdict.Again(new WriteAttempts(mayBeAppended, epoch, error));
+                new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
+            case LynseError.NotFound _ when isMissingFromGroup(error) -> new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
             // Any primary would reject this request. The outcome is still uncertain if an earlier attempt got no response.
-            default -> mayBeAppended ? new Verdict.Again(new WriteAttempts(true, epoch, error)) : new Verdict.Failed(error);
+            default -> mayBeAppended ? new Verdict.Retry(new WriteAttempts(true, epoch, error)) : new Verdict.Failed(error);
         };
     }
 
     /** Handles an entry that was appended and then rejected on apply. Every attempt gets the same cached result, except for a missing collection or database, which is not cached. */
-    public Verdict decided(LynseError error, Epoch epoch) {
-        return isNotThereYet(error) ? new Verdict.Again(new WriteAttempts(mayBeAppended, epoch, error)) : new Verdict.Failed(error);
+    public Verdict onApplyFailed(LynseError error, Epoch epoch) {
+        return isMissingFromGroup(error) ? new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error)) : new Verdict.Failed(error);
     }
 
     /** Returns whether the group lacks a collection or database, for example because it was down when that was created. */
-    static boolean isNotThereYet(LynseError error) {
+    static boolean isMissingFromGroup(LynseError error) {
         return error instanceof LynseError.NotFound(String kind, _) && (kind.equals("collection") || kind.equals("database"));
     }
 
     /** Returns whether the missing collection or database has been dropped from the metadata. It never returns, and anything that the group appended for it was dropped too. */
-    static boolean isGone(LynseError error, ClusterImage image) {
+    static boolean isDropped(LynseError error, ClusterImage image) {
         if (!(error instanceof LynseError.NotFound(String kind, String name))) return false;
         return switch (kind) {
             case "collection" -> image.collections().values().stream().noneMatch(collection -> collection.id().toString().equals(name));
@@ -72,18 +72,18 @@ public record WriteAttempts(boolean mayBeAppended, Epoch tried, @Nullable LynseE
     }
 
     /** Records a failed connection. Nothing was sent. */
-    public WriteAttempts notConnected(LynseError error) {
-        return new WriteAttempts(mayBeAppended, tried, error);
+    public WriteAttempts onConnectFailed(LynseError error) {
+        return new WriteAttempts(mayBeAppended, lastRejectedEpoch, error);
     }
 
     /** Records an attempt with an unknown outcome. */
-    public WriteAttempts unanswered() {
-        return new WriteAttempts(true, tried, lastRefusal);
+    public WriteAttempts onUnknownOutcome() {
+        return new WriteAttempts(true, lastRejectedEpoch, lastRejection);
     }
 
     /** Returns the error to report when the deadline has passed. */
-    public LynseError atDeadline(String group) {
+    public LynseError deadlineError(String group) {
         if (mayBeAppended) return new LynseError.OutcomeUnknown("shard group " + group + " did not confirm the write in time");
-        return lastRefusal != null ? lastRefusal : new LynseError.Unavailable("shard group " + group + " did not respond in time", RETRY_AFTER);
+        return lastRejection != null ? lastRejection : new LynseError.Unavailable("shard group " + group + " did not respond in time", RETRY_AFTER);
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.search;
 
-import io.lynse.coordinator.routing.AttemptMax;
+import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.routing.RowPartition.Part;
@@ -12,7 +12,7 @@ import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
@@ -30,13 +30,13 @@ import java.util.stream.Stream;
 public final class ReadService {
 
     /** For reads whose cost grows with the collection or the result. Listing field names scans every row. */
-    private static final AttemptMax READ_MAX = AttemptMax.always(Duration.ofSeconds(30));
+    private static final AttemptTimeouts SCAN_TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(30));
 
     /** For reads of a few rows or of counts. It is short, so that a lost response is retried well before the client times out. */
-    private static final AttemptMax LOOK_MAX = new AttemptMax(Duration.ofSeconds(5), READ_MAX.last());
+    private static final AttemptTimeouts LOOKUP_TIMEOUTS = new AttemptTimeouts(Duration.ofSeconds(5), SCAN_TIMEOUTS.last());
 
     /** For filtered reads, because a new filter scans the fields of every row. The last attempt may use the request's whole deadline. */
-    static final AttemptMax FILTERED_MAX = new AttemptMax(READ_MAX.usual(), Duration.ofDays(1));
+    static final AttemptTimeouts FILTERED_TIMEOUTS = new AttemptTimeouts(SCAN_TIMEOUTS.usual(), Duration.ofDays(1));
 
     private static final int FEW_ROWS = 1000;
 
@@ -58,46 +58,46 @@ public final class ReadService {
      * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id is missing
      */
     public Rows read(
-            CollectionImage collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {
-        Rows rows = merged(selection, new Wanted(collection, withVectors, withFields, memory, reading, deadline));
+            CollectionImage collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext context, Deadline deadline) {
+        Rows rows = readAndMerge(selection, new ReadParams(collection, withVectors, withFields, memory, context, deadline));
         if (rows.size() > 0 || !withVectors) return rows;
         // An empty result still reports the vector dimension.
         return new Rows(rows.ids(), new Vectors(0, collection.dimension(), ElementType.FLOAT32, ByteBuffer.allocate(0)), rows.fields(), rows.stamps());
     }
 
     /** The parameters that all calls of one read share. */
-    private record Wanted(
-            CollectionImage collection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {}
+    private record ReadParams(
+            CollectionImage collection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext context, Deadline deadline) {}
 
-    private Rows merged(RowSelection selection, Wanted wanted) {
+    private Rows readAndMerge(RowSelection selection, ReadParams params) {
         return switch (selection) {
-            case RowSelection.ById(Ids ids) -> byId(ids, wanted);
-            case RowSelection.Head(int n) -> RowsMerge.head(ofAllGroups(selection, wanted), n, wanted.memory);
-            case RowSelection.Tail(int n) -> RowsMerge.tail(ofAllGroups(selection, wanted), n, wanted.memory);
-            case RowSelection.Deleted(), RowSelection.Where(_) -> RowsMerge.byStamp(ofAllGroups(selection, wanted), wanted.memory);
+            case RowSelection.ById(Ids ids) -> byId(ids, params);
+            case RowSelection.Head(int n) -> RowsMerge.head(readAllGroups(selection, params), n, params.memory);
+            case RowSelection.Tail(int n) -> RowsMerge.tail(readAllGroups(selection, params), n, params.memory);
+            case RowSelection.Deleted(), RowSelection.Where(_) -> RowsMerge.byStamp(readAllGroups(selection, params), params.memory);
         };
     }
 
     /** Returns whether a row has this id, even if it has a tombstone. */
-    public boolean hasRow(CollectionImage collection, Ids id, Reading reading, Deadline deadline) {
-        if (!id.get(0).fitsRow()) return false;
+    public boolean hasRow(CollectionImage collection, Ids id, ReadContext context, Deadline deadline) {
+        if (!id.get(0).isStorable()) return false;
         var part = RowPartition.of(collection, id).getFirst();
-        return rows(part.group(), new RowSelection.ById(id), new Wanted(collection, false, false, RequestMemory.unbounded(), reading, deadline)).size() > 0;
+        return readGroup(part.group(), new RowSelection.ById(id), new ReadParams(collection, false, false, RequestMemory.unbounded(), context, deadline)).size() > 0;
     }
 
-    private Rows byId(Ids ids, Wanted wanted) {
-        for (RowId id : ids.toList()) if (!id.fitsRow()) throw missing(id);
+    private Rows byId(Ids ids, ReadParams params) {
+        for (RowId id : ids.toList()) if (!id.isStorable()) throw missing(id);
         Ids distinct = distinct(ids);
-        List<Part> parts = RowPartition.of(wanted.collection, distinct).stream().flatMap(part -> inMessages(part, distinct)).toList();
-        long begun = System.nanoTime();
-        List<Rows> found = groups.all(parts, part -> rows(part.group(), new RowSelection.ById(distinct.pick(part.rows())), wanted));
+        List<Part> parts = RowPartition.of(params.collection, distinct).stream().flatMap(part -> splitBySize(part, distinct)).toList();
+        long start = System.nanoTime();
+        List<Rows> found = groups.allOrThrow(parts, part -> readGroup(part.group(), new RowSelection.ById(distinct.pick(part.rows())), params));
         if (ids.size() == 1) {
-            groups.mirrorRead(parts.getFirst().group(), Duration.ofNanos(System.nanoTime() - begun), (node, fence, attempt) -> node.readRows(
-                    fence, wanted.collection.id(), new RowSelection.ById(distinct), wanted.withVectors, false, RequestMemory.unbounded(), attempt));
+            groups.mirrorRead(parts.getFirst().group(), Duration.ofNanos(System.nanoTime() - start), (node, fence, attempt) -> node.readRows(
+                    fence, params.collection.id(), new RowSelection.ById(distinct), params.withVectors, false, RequestMemory.unbounded(), attempt));
         }
-        return switch (RowsMerge.asked(found, ids, wanted.memory)) {
-            case RowsMerge.Asked.All(Rows rows) -> rows;
-            case RowsMerge.Asked.Missing(RowId id) -> throw missing(id);
+        return switch (RowsMerge.byIds(found, ids, params.memory)) {
+            case RowsMerge.Lookup.All(Rows rows) -> rows;
+            case RowsMerge.Lookup.Missing(RowId id) -> throw missing(id);
         };
     }
 
@@ -106,7 +106,7 @@ public final class ReadService {
     }
 
     /** Splits a part so that the ids of each call fit in one message. */
-    static Stream<Part> inMessages(Part part, Ids ids) {
+    static Stream<Part> splitBySize(Part part, Ids ids) {
         var parts = Stream.<Part>builder();
         int from = 0;
         int bytes = 0;
@@ -121,37 +121,37 @@ public final class ReadService {
     }
 
     private static Ids distinct(Ids ids) {
-        var once = new LinkedHashSet<>(ids.toList());
-        return once.size() == ids.size() ? ids : Ids.of(List.copyOf(once));
+        var unique = new LinkedHashSet<>(ids.toList());
+        return unique.size() == ids.size() ? ids : Ids.of(List.copyOf(unique));
     }
 
-    private List<Rows> ofAllGroups(RowSelection selection, Wanted wanted) {
-        return groups.all(wanted.collection.table().groups(), group -> rows(group, selection, wanted));
+    private List<Rows> readAllGroups(RowSelection selection, ReadParams params) {
+        return groups.allOrThrow(params.collection.table().groups(), group -> readGroup(group, selection, params));
     }
 
-    private Rows rows(ShardGroupId group, RowSelection selection, Wanted wanted) {
-        AttemptMax attemptMax = switch (selection) {
-            case RowSelection.ById(Ids ids) when ids.size() <= FEW_ROWS -> LOOK_MAX;
-            case RowSelection.Where _ -> FILTERED_MAX;
-            default -> READ_MAX;
+    private Rows readGroup(ShardGroupId group, RowSelection selection, ReadParams params) {
+        AttemptTimeouts timeouts = switch (selection) {
+            case RowSelection.ById(Ids ids) when ids.size() <= FEW_ROWS -> LOOKUP_TIMEOUTS;
+            case RowSelection.Where _ -> FILTERED_TIMEOUTS;
+            default -> SCAN_TIMEOUTS;
         };
         // Hold the memory, because in-flight reads can outlive an abandoned request.
-        return wanted.memory.held(() -> groups.read(group, attemptMax, wanted.reading, wanted.deadline, (node, fence, attempt) -> node.readRows(
-                fence, wanted.collection.id(), selection, wanted.withVectors, wanted.withFields, wanted.memory, attempt)));
+        return params.memory.whileRetained(() -> groups.read(group, timeouts, params.context, params.deadline, (node, fence, attempt) -> node.readRows(
+                fence, params.collection.id(), selection, params.withVectors, params.withFields, params.memory, attempt)));
     }
 
     /** Returns the statistics summed over all groups. The collection's settings come from the metadata. */
-    public CollectionStats stats(CollectionImage collection, boolean withFieldNames, Reading reading, Deadline deadline) {
-        return sum(collection, perGroup(collection, withFieldNames, reading, deadline));
+    public CollectionStats stats(CollectionImage collection, boolean withFieldNames, ReadContext context, Deadline deadline) {
+        return combineStats(collection, statsPerGroup(collection, withFieldNames, context, deadline));
     }
 
     /** Returns the statistics of each group, in the order of the collection's groups. */
-    public List<CollectionStats> perGroup(CollectionImage collection, boolean withFieldNames, Reading reading, Deadline deadline) {
-        return groups.all(collection.table().groups(), group -> groups.read(
-                group, withFieldNames ? READ_MAX : LOOK_MAX, reading, deadline, (node, fence, attempt) -> node.describe(fence, collection.id(), withFieldNames, attempt)));
+    public List<CollectionStats> statsPerGroup(CollectionImage collection, boolean withFieldNames, ReadContext context, Deadline deadline) {
+        return groups.allOrThrow(collection.table().groups(), group -> groups.read(
+                group, withFieldNames ? SCAN_TIMEOUTS : LOOKUP_TIMEOUTS, context, deadline, (node, fence, attempt) -> node.describe(fence, collection.id(), withFieldNames, attempt)));
     }
 
-    static CollectionStats sum(CollectionImage collection, List<CollectionStats> groups) {
+    static CollectionStats combineStats(CollectionImage collection, List<CollectionStats> groups) {
         var fieldNames = new TreeSet<String>();
         groups.forEach(group -> fieldNames.addAll(group.fieldNames()));
         return new CollectionStats(

@@ -23,7 +23,7 @@ final class RowsMerge {
     private RowsMerge() {}
 
     /** One row in one group's result. */
-    private record Place(Rows rows, int row) {
+    private record RowRef(Rows rows, int row) {
         RowId id() {
             return rows.ids().get(row);
         }
@@ -33,7 +33,7 @@ final class RowsMerge {
         }
     }
 
-    private static final Comparator<Place> BY_STAMP = Comparator.comparing(Place::stamp).thenComparing(Place::id, RowId.ORDER);
+    private static final Comparator<RowRef> BY_STAMP = Comparator.comparing(RowRef::stamp).thenComparing(RowRef::id, RowId.ORDER);
 
     /** Returns all rows in order of first insertion. */
     static Rows byStamp(List<Rows> groups, RequestMemory memory) {
@@ -42,69 +42,69 @@ final class RowsMerge {
 
     /** Returns the first {@code n} rows in insertion order. */
     static Rows head(List<Rows> groups, int n, RequestMemory memory) {
-        List<Place> places = ordered(groups);
-        return rows(places.subList(0, Math.min(n, places.size())), memory);
+        List<RowRef> refs = ordered(groups);
+        return rows(refs.subList(0, Math.min(n, refs.size())), memory);
     }
 
     /** Returns the last {@code n} rows in insertion order. */
     static Rows tail(List<Rows> groups, int n, RequestMemory memory) {
-        List<Place> places = ordered(groups);
-        return rows(places.subList(Math.max(0, places.size() - n), places.size()), memory);
+        List<RowRef> refs = ordered(groups);
+        return rows(refs.subList(Math.max(0, refs.size() - n), refs.size()), memory);
     }
 
     /** The rows in the requested order, or the first id that no group has. */
-    sealed interface Asked {
-        record All(Rows rows) implements Asked {}
+    sealed interface Lookup {
+        record All(Rows rows) implements Lookup {}
 
-        record Missing(RowId id) implements Asked {}
+        record Missing(RowId id) implements Lookup {}
     }
 
-    static Asked asked(List<Rows> groups, Ids ids, RequestMemory memory) {
-        Map<RowId, Place> found = new HashMap<>();
+    static Lookup byIds(List<Rows> groups, Ids ids, RequestMemory memory) {
+        Map<RowId, RowRef> found = new HashMap<>();
         for (Rows rows : groups) {
-            for (int row = 0; row < rows.size(); row++) found.put(rows.ids().get(row), new Place(rows, row));
+            for (int row = 0; row < rows.size(); row++) found.put(rows.ids().get(row), new RowRef(rows, row));
         }
-        var places = new ArrayList<Place>(ids.size());
+        var refs = new ArrayList<RowRef>(ids.size());
         for (int i = 0; i < ids.size(); i++) {
-            Place place = found.get(ids.get(i));
-            if (place == null) return new Asked.Missing(ids.get(i));
-            places.add(place);
+            RowRef ref = found.get(ids.get(i));
+            if (ref == null) return new Lookup.Missing(ids.get(i));
+            refs.add(ref);
         }
-        return new Asked.All(rows(places, memory));
+        return new Lookup.All(rows(refs, memory));
     }
 
-    private static List<Place> ordered(List<Rows> groups) {
-        var places = new ArrayList<Place>();
+    private static List<RowRef> ordered(List<Rows> groups) {
+        var refs = new ArrayList<RowRef>();
         for (Rows rows : groups) {
-            for (int row = 0; row < rows.size(); row++) places.add(new Place(rows, row));
+            for (int row = 0; row < rows.size(); row++) refs.add(new RowRef(rows, row));
         }
-        places.sort(BY_STAMP);
-        return places;
+        refs.sort(BY_STAMP);
+        return refs;
     }
 
-    private static Rows rows(List<Place> places, RequestMemory memory) {
+    private static Rows rows(List<RowRef> refs, RequestMemory memory) {
         return new Rows(
-                Ids.of(places.stream().map(Place::id).toList()),
-                vectors(places, memory),
-                fields(places, memory),
-                places.stream().map(Place::stamp).toArray(OrderStamp[]::new));
+                Ids.of(refs.stream().map(RowRef::id).toList()),
+                vectors(refs, memory),
+                fields(refs, memory),
+                refs.stream().map(RowRef::stamp).toArray(OrderStamp[]::new));
     }
 
-    private static Vectors vectors(List<Place> places, RequestMemory memory) {
-        Optional<Vectors> first = places.stream().map(place -> place.rows().vectors()).filter(vectors -> vectors.count() > 0).findFirst();
+    private static Vectors vectors(List<RowRef> refs, RequestMemory memory) {
+        Optional<Vectors> first = refs.stream().map(ref -> ref.rows().vectors()).filter(vectors -> vectors.count() > 0).findFirst();
         if (first.isEmpty()) return new Vectors(0, 0, ElementType.FLOAT32, ByteBuffer.allocate(0));
-        ByteBuffer data = memory.allocate((long) places.size() * first.get().rowBytes());
-        for (Place place : places) data.put(place.rows().vectors().rowData(place.row()));
-        return new Vectors(places.size(), first.get().dimension(), ElementType.FLOAT32, data.flip());
+        ByteBuffer data = memory.allocate((long) refs.size() * first.get().rowBytes());
+        for (RowRef ref : refs) data.put(ref.rows().vectors().rowData(ref.row()));
+        return new Vectors(refs.size(), first.get().dimension(), ElementType.FLOAT32, data.flip());
     }
 
-    private static FieldBlock fields(List<Place> places, RequestMemory memory) {
-        if (places.stream().allMatch(place -> place.rows().fields().isNone())) return FieldBlock.NONE;
-        var fields = new FieldBlock.Builder(places.size(), memory);
-        for (Place place : places) {
-            Fields own = place.rows().fields().get(place.row());
-            if (own == null) fields.addAbsent();
-            else fields.add(own);
+    private static FieldBlock fields(List<RowRef> refs, RequestMemory memory) {
+        if (refs.stream().allMatch(ref -> ref.rows().fields().isNone())) return FieldBlock.NONE;
+        var fields = new FieldBlock.Builder(refs.size(), memory);
+        for (RowRef ref : refs) {
+            Fields rowFields = ref.rows().fields().get(ref.row());
+            if (rowFields == null) fields.addAbsent();
+            else fields.add(rowFields);
         }
         return fields.build();
     }

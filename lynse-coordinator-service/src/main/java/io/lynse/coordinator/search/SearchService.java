@@ -1,6 +1,6 @@
 package io.lynse.coordinator.search;
 
-import io.lynse.coordinator.routing.AttemptMax;
+import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.GroupHits;
 import io.lynse.error.LynseError;
@@ -11,7 +11,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,10 +21,10 @@ import java.util.List;
 public final class SearchService {
 
     /** The timeout of one search on one member. */
-    private static final AttemptMax ATTEMPT_MAX = AttemptMax.always(Duration.ofSeconds(5));
+    private static final AttemptTimeouts SEARCH_TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(5));
 
     /** Extra time for each query of a batch, sized for ten million rows per group. */
-    private static final Duration BATCHED_QUERY = Duration.ofMillis(20);
+    private static final Duration TIMEOUT_PER_QUERY = Duration.ofMillis(20);
 
     private static final int MIRRORED_HITS_MAX = 1000;
 
@@ -40,26 +40,26 @@ public final class SearchService {
      * @param results the hits of each query, in query order
      * @param holdsTextIds whether any group has ever stored a text id in the collection
      */
-    public record Found(List<Hits> results, boolean holdsTextIds) {}
+    public record Result(List<Hits> results, boolean holdsTextIds) {}
 
     /**
      * Runs one search.
      *
      * @param memory accounts for the result
      */
-    public Found search(CollectionImage collection, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
-        for (float component : query.vector()) refuseNonFinite(!Float.isFinite(component), "vector");
-        requireFit(collection, query.vector().length);
-        var asked = new Query(query.vector(), query.options().by(collection.info().metric()));
-        long begun = System.nanoTime();
-        List<GroupHits> answers = ofAllGroups(collection, attemptMax(asked.options()), memory, reading, deadline, (node, fence, attempt) ->
-                node.search(fence, collection.id(), asked, memory, attempt));
-        if (asked.options().k() <= MIRRORED_HITS_MAX) {
-            var bare = new Query(asked.vector(), asked.options().withoutFields()); // no fields, because a mirrored result has no memory budget
-            groups.mirrorSearch(collection.table().groups(), Duration.ofNanos(System.nanoTime() - begun), (node, fence, attempt) ->
-                    node.search(fence, collection.id(), bare, RequestMemory.unbounded(), attempt));
+    public Result search(CollectionImage collection, Query query, RequestMemory memory, ReadContext context, Deadline deadline) {
+        for (float component : query.vector()) rejectNonFinite(!Float.isFinite(component), "vector");
+        requireDimension(collection, query.vector().length);
+        var effective = new Query(query.vector(), query.options().withMetric(collection.info().metric()));
+        long start = System.nanoTime();
+        List<GroupHits> groupHits = searchAllGroups(collection, timeouts(effective.options()), memory, context, deadline, (node, fence, attempt) ->
+                node.search(fence, collection.id(), effective, memory, attempt));
+        if (effective.options().k() <= MIRRORED_HITS_MAX) {
+            var withoutFields = new Query(effective.vector(), effective.options().withoutFields()); // no fields, because a mirrored result has no memory budget
+            groups.mirrorSearch(collection.table().groups(), Duration.ofNanos(System.nanoTime() - start), (node, fence, attempt) ->
+                    node.search(fence, collection.id(), withoutFields, RequestMemory.unbounded(), attempt));
         }
-        return merged(answers, 1, collection, query.options().k());
+        return merge(groupHits, 1, collection, query.options().k());
     }
 
     /**
@@ -68,37 +68,37 @@ public final class SearchService {
      * @param queries float32 vectors, one per row
      * @param memory accounts for the result
      */
-    public Found batchSearch(CollectionImage collection, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
-        if (queries.count() == 0) return new Found(List.of(), false);
-        refuseNonFinite(queries.firstNonFiniteRow() >= 0, "vectors");
+    public Result batchSearch(CollectionImage collection, Vectors queries, Query.Options options, RequestMemory memory, ReadContext context, Deadline deadline) {
+        if (queries.count() == 0) return new Result(List.of(), false);
+        rejectNonFinite(queries.firstNonFiniteRow() >= 0, "vectors");
         if (queries.encoding() != ElementType.FLOAT32) throw new IllegalArgumentException("queries must be float32");
-        requireFit(collection, queries.dimension());
-        Query.Options asked = options.by(collection.info().metric());
+        requireDimension(collection, queries.dimension());
+        Query.Options effective = options.withMetric(collection.info().metric());
         // The last attempt may use the request's whole deadline.
-        var attemptMax = new AttemptMax(attemptMax(options).usual().plus(BATCHED_QUERY.multipliedBy(queries.count())), Duration.ofDays(1));
-        List<GroupHits> answers = ofAllGroups(collection, attemptMax, memory, reading, deadline, (node, fence, attempt) ->
-                node.batchSearch(fence, collection.id(), queries, asked, memory, attempt));
-        return merged(answers, queries.count(), collection, options.k());
+        var timeouts = new AttemptTimeouts(timeouts(options).usual().plus(TIMEOUT_PER_QUERY.multipliedBy(queries.count())), Duration.ofDays(1));
+        List<GroupHits> groupHits = searchAllGroups(collection, timeouts, memory, context, deadline, (node, fence, attempt) ->
+                node.batchSearch(fence, collection.id(), queries, effective, memory, attempt));
+        return merge(groupHits, queries.count(), collection, options.k());
     }
 
-    private static AttemptMax attemptMax(Query.Options options) {
-        return options.where() == null ? ATTEMPT_MAX : ReadService.FILTERED_MAX;
+    private static AttemptTimeouts timeouts(Query.Options options) {
+        return options.where() == null ? SEARCH_TIMEOUTS : ReadService.FILTERED_TIMEOUTS;
     }
 
-    private List<GroupHits> ofAllGroups(
-            CollectionImage collection, AttemptMax attemptMax, RequestMemory memory, Reading reading, Deadline deadline,
+    private List<GroupHits> searchAllGroups(
+            CollectionImage collection, AttemptTimeouts timeouts, RequestMemory memory, ReadContext context, Deadline deadline,
             GroupCalls.ReadAttempt<GroupHits> attempt) {
         // Hold the memory, because in-flight searches can outlive an abandoned request and still use its buffers.
-        return groups.all(collection.table().groups(), group -> memory.held(() -> groups.read(group, attemptMax, reading, deadline, attempt)));
+        return groups.allOrThrow(collection.table().groups(), group -> memory.whileRetained(() -> groups.read(group, timeouts, context, deadline, attempt)));
     }
 
-    private static Found merged(List<GroupHits> answers, int queries, CollectionImage collection, int k) {
+    private static Result merge(List<GroupHits> groupHits, int queries, CollectionImage collection, int k) {
         var results = new ArrayList<Hits>(queries);
         for (int query = 0; query < queries; query++) {
             int row = query;
-            results.add(TopK.merge(answers.stream().map(answer -> answer.results().get(row)).toList(), collection.info().metric(), k));
+            results.add(TopK.merge(groupHits.stream().map(hits -> hits.results().get(row)).toList(), collection.info().metric(), k));
         }
-        return new Found(results, answers.stream().anyMatch(GroupHits::holdsTextIds));
+        return new Result(results, groupHits.stream().anyMatch(GroupHits::holdsTextIds));
     }
 
     /**
@@ -106,12 +106,12 @@ public final class SearchService {
      *
      * @throws LynseException InvalidArgument if the dimension does not match
      */
-    private static void requireFit(CollectionImage collection, int dimension) {
+    private static void requireDimension(CollectionImage collection, int dimension) {
         if (collection.dimension() == 0 || collection.dimension() == dimension) return;
         throw new LynseException(LynseError.invalid("vector", "Dimension mismatch: expected " + collection.dimension() + ", got " + dimension));
     }
 
-    private static void refuseNonFinite(boolean nonFinite, String field) {
+    private static void rejectNonFinite(boolean nonFinite, String field) {
         if (nonFinite) throw new LynseException(LynseError.invalid(field, field + " has a component that is not finite"));
     }
 }

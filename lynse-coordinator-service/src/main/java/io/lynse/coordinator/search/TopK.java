@@ -29,12 +29,12 @@ final class TopK {
     static Hits merge(List<Hits> lists, Metric metric, int k) {
         if (lists.size() == 1 && lists.getFirst().size() <= k) return lists.getFirst();
         var heads = new int[lists.size()];
-        int most = (int) Math.min(k, lists.stream().mapToLong(Hits::size).sum());
-        var ids = new ArrayList<RowId>(most);
-        var scores = new float[most];
-        var fields = new ArrayList<@Nullable Fields>(most);
-        var seen = new HashSet<RowId>(most * 2);
-        while (ids.size() < most) {
+        int limit = (int) Math.min(k, lists.stream().mapToLong(Hits::size).sum());
+        var ids = new ArrayList<RowId>(limit);
+        var scores = new float[limit];
+        var fields = new ArrayList<@Nullable Fields>(limit);
+        var seen = new HashSet<RowId>(limit * 2);
+        while (ids.size() < limit) {
             int best = bestList(lists, heads, metric);
             if (best < 0) break;
             Hits list = lists.get(best);
@@ -48,7 +48,7 @@ final class TopK {
         boolean withFields = lists.stream().anyMatch(list -> !list.fields().isNone());
         return new Hits(
                 Ids.of(ids),
-                ids.size() == most ? scores : Arrays.copyOf(scores, ids.size()),
+                ids.size() == limit ? scores : Arrays.copyOf(scores, ids.size()),
                 withFields ? FieldBlock.of(fields) : FieldBlock.NONE);
     }
 

@@ -29,20 +29,20 @@ final class CallErrors {
     private CallErrors() {}
 
     static LynseException of(NodeAddress node, Kind kind, Throwable failure) {
-        return new LynseException(judge(node, kind, failure), failure);
+        return new LynseException(classify(node, kind, failure), failure);
     }
 
-    static LynseError judge(NodeAddress node, Kind kind, Throwable failure) {
-        Optional<LynseError> sent = GrpcErrors.fromGrpc(failure);
+    static LynseError classify(NodeAddress node, Kind kind, Throwable failure) {
+        Optional<LynseError> remoteError = GrpcErrors.fromGrpc(failure);
         // A rejected shard key is the coordinator's misconfiguration. The client must see an unavailable node, not an authentication error.
-        if (sent.isPresent() && !(sent.get() instanceof LynseError.Unauthorized)) return sent.get();
+        if (remoteError.isPresent() && !(remoteError.get() instanceof LynseError.Unauthorized)) return remoteError.get();
         Status status = Status.fromThrowable(failure);
         OptionalLong oversized = kind == Kind.READ ? oversizedReplyBytes(status) : OptionalLong.empty();
         if (oversized.isPresent()) {
             return new LynseError.PayloadTooLarge(oversized.getAsLong(), ShardClients.INBOUND_BYTES_MAX);
         }
-        String distrust = Distrust.reason(status.getCause());
-        if (distrust != null) return unavailable(node + ": " + distrust);
+        String tlsFailure = TlsFailure.reason(status.getCause());
+        if (tlsFailure != null) return unavailable(node + ": " + tlsFailure);
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> unavailable(node + " rejects this coordinator's API key: check --shard-api-key");
             case UNIMPLEMENTED -> unavailable(node + " uses an incompatible protocol version: " + status.getDescription());
@@ -50,11 +50,11 @@ final class CallErrors {
                     ? new LynseError.DeadlineExceeded(node + " did not respond in time")
                     : new LynseError.OutcomeUnknown(node + " did not respond in time");
             // The message is too large, so a retry on another member would fail too.
-            case RESOURCE_EXHAUSTED -> kind == Kind.READ ? new LynseError.Internal(node + ": " + reason(status)) : broken(node, kind, status);
+            case RESOURCE_EXHAUSTED -> kind == Kind.READ ? new LynseError.Internal(node + ": " + reason(status)) : connectionLost(node, kind, status);
             case UNAVAILABLE -> neverConnected(status.getCause())
                     ? unavailable(node + " cannot be reached at its gRPC port " + node.grpcPort() + ": " + reason(status))
-                    : broken(node, kind, status);
-            default -> broken(node, kind, status);
+                    : connectionLost(node, kind, status);
+            default -> connectionLost(node, kind, status);
         };
     }
 
@@ -65,7 +65,7 @@ final class CallErrors {
         return grpc.find() ? OptionalLong.of(Long.parseLong(grpc.group(1))) : OptionalLong.empty();
     }
 
-    private static LynseError broken(NodeAddress node, Kind kind, Status status) {
+    private static LynseError connectionLost(NodeAddress node, Kind kind, Status status) {
         String reason = node + ": the connection broke: " + reason(status);
         return kind == Kind.READ ? unavailable(reason) : new LynseError.OutcomeUnknown(reason);
     }
@@ -75,7 +75,7 @@ final class CallErrors {
     }
 
     /** Returns whether the host refused the connection, as opposed to a timeout. */
-    static boolean refused(Status status) {
+    static boolean isConnectionRefused(Status status) {
         Throwable cause = status.getCause();
         return cause instanceof ConnectException && String.valueOf(cause.getMessage()).contains("Connection refused");
     }
@@ -83,7 +83,7 @@ final class CallErrors {
     /** Describes a transport failure for operators. Known exception types get a fixed text, and others keep their own message. */
     static String reason(Status status) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) return "timed out";
-        if (refused(status)) return "Connection refused: no process is listening";
+        if (isConnectionRefused(status)) return "Connection refused: no process is listening";
         Throwable cause = status.getCause();
         return switch (cause) {
             case NoRouteToHostException _ -> "no route to host";

@@ -9,7 +9,7 @@ public sealed interface EntryOutcome<T> {
     record Done<T>(T value) implements EntryOutcome<T> {}
 
     /** The entry was rejected and changed nothing. */
-    record Refused<T>(LynseError error) implements EntryOutcome<T> {}
+    record Rejected<T>(LynseError error) implements EntryOutcome<T> {}
 
     /**
      * Returns the value.
@@ -19,7 +19,7 @@ public sealed interface EntryOutcome<T> {
     default T orThrow() {
         return switch (this) {
             case Done<T>(T value) -> value;
-            case Refused<T>(LynseError error) -> throw new LynseException(error);
+            case Rejected<T>(LynseError error) -> throw new LynseException(error);
         };
     }
 }

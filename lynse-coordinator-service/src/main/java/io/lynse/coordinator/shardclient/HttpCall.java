@@ -46,11 +46,11 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
     private final Executor executor;
     private final @Nullable Deadline deadline;
     private final Context.CancellableContext context;
-    private final OutgoingBody body = new OutgoingBody(() -> tell(Listener::onReady));
-    private final Semaphore wanted = new Semaphore(0);
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final OutgoingBody body = new OutgoingBody(() -> notifyListener(Listener::onReady));
+    private final Semaphore requested = new Semaphore(0);
+    private final AtomicBoolean closed = new AtomicBoolean();
     private @Nullable Listener<A> listener;
-    private @Nullable Thread carrier;
+    private @Nullable Thread callThread;
 
     HttpCall(MethodDescriptor<Q, A> method, CallOptions options, HttpRequest.Builder request, HttpClient client, ScheduledExecutorService timer) {
         this.method = method;
@@ -66,22 +66,22 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
     }
 
     @Override
-    public void start(Listener<A> told, Metadata headers) {
-        listener = told;
+    public void start(Listener<A> responseListener, Metadata headers) {
+        listener = responseListener;
         if (deadline != null) request.header(GrpcWeb.TIMEOUT, GrpcWeb.timeout(Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)))));
-        carrier = Thread.ofVirtual().name("http-call").unstarted(this::carry);
-        carrier.start();
-        context.addListener(ended -> end(whyEnded(ended.cancellationCause()), new Metadata()), Runnable::run);
+        callThread = Thread.ofVirtual().name("http-call").unstarted(this::run);
+        callThread.start();
+        context.addListener(ended -> end(cancellationStatus(ended.cancellationCause()), new Metadata()), Runnable::run);
     }
 
     @Override
-    public void request(int messages) {
-        wanted.release(messages);
+    public void request(int count) {
+        requested.release(count);
     }
 
     @Override
     public boolean isReady() {
-        return body.hasRoom();
+        return body.isReady();
     }
 
     @Override
@@ -103,44 +103,44 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
         end(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
     }
 
-    private void carry() {
+    private void run() {
         try {
-            HttpResponse<InputStream> answer = client.send(request.POST(BodyPublishers.ofInputStream(() -> body)).build(), BodyHandlers.ofInputStream());
-            try (InputStream in = answer.body()) {
-                if (!answer.headers().firstValue("content-type").filter(GrpcWeb.CONTENT_TYPE::equals).isPresent()) {
-                    end(refused(answer.statusCode()), new Metadata());
+            HttpResponse<InputStream> response = client.send(request.POST(BodyPublishers.ofInputStream(() -> body)).build(), BodyHandlers.ofInputStream());
+            try (InputStream in = response.body()) {
+                if (!response.headers().firstValue("content-type").filter(GrpcWeb.CONTENT_TYPE::equals).isPresent()) {
+                    end(statusOfHttpError(response.statusCode()), new Metadata());
                     return;
                 }
-                StatusException ended = messages(in).ended();
+                StatusException ended = deliverMessages(in).parseStatus();
                 in.transferTo(OutputStream.nullOutputStream()); // read to the end, so that the connection can be reused
                 end(ended.getStatus(), Objects.requireNonNullElseGet(ended.getTrailers(), Metadata::new));
             }
-        } catch (HttpConnectTimeoutException late) {
-            var never = new ConnectException("connection timed out");
-            never.initCause(late);
-            end(Status.UNAVAILABLE.withCause(never), new Metadata());
-        } catch (IOException broken) {
-            end(Status.UNAVAILABLE.withCause(broken), new Metadata());
+        } catch (HttpConnectTimeoutException timeout) {
+            var notConnected = new ConnectException("connection timed out");
+            notConnected.initCause(timeout);
+            end(Status.UNAVAILABLE.withCause(notConnected), new Metadata());
+        } catch (IOException failure) {
+            end(Status.UNAVAILABLE.withCause(failure), new Metadata());
         } catch (InterruptedException _) {
             // The interrupting thread has already ended the call.
-        } catch (RuntimeException bug) {
-            end(Status.INTERNAL.withCause(bug), new Metadata());
+        } catch (RuntimeException unexpected) {
+            end(Status.INTERNAL.withCause(unexpected), new Metadata());
         }
     }
 
     /** Delivers messages as the listener requests them, and returns the trailers. */
-    private Frame messages(InputStream in) throws IOException, InterruptedException {
+    private Frame deliverMessages(InputStream in) throws IOException, InterruptedException {
         for (Frame next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX); next != null; next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX)) {
             if (next.trailers()) return next;
             A message = method.parseResponse(new ByteArrayInputStream(next.bytes()));
-            wanted.acquire();
-            tell(to -> to.onMessage(message));
+            requested.acquire();
+            notifyListener(to -> to.onMessage(message));
         }
         throw new EOFException("the response ended without trailers");
     }
 
     /** Maps a response that is not gRPC-Web, which comes from a proxy or from a node without this transport. */
-    private static Status refused(int status) {
+    private static Status statusOfHttpError(int status) {
         return switch (status) {
             case 401, 403 -> Status.UNAUTHENTICATED;
             case 404 -> Status.UNIMPLEMENTED.withDescription("the node does not support calls over HTTP");
@@ -148,19 +148,19 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
         };
     }
 
-    private static Status whyEnded(@Nullable Throwable cause) {
+    private static Status cancellationStatus(@Nullable Throwable cause) {
         return cause instanceof TimeoutException ? Status.DEADLINE_EXCEEDED : Status.CANCELLED.withCause(cause);
     }
 
     private void end(Status status, Metadata trailers) {
-        if (!over.compareAndSet(false, true)) return;
-        body.breakOff("the call has ended");
-        if (carrier != null && carrier != Thread.currentThread()) carrier.interrupt();
+        if (!closed.compareAndSet(false, true)) return;
+        body.abort("the call has ended");
+        if (callThread != null && callThread != Thread.currentThread()) callThread.interrupt();
         executor.execute(() -> Objects.requireNonNull(listener).onClose(status, trailers));
         context.cancel(null);
     }
 
-    private void tell(Event<A> event) {
-        if (!over.get()) executor.execute(() -> event.on(Objects.requireNonNull(listener)));
+    private void notifyListener(Event<A> event) {
+        if (!closed.get()) executor.execute(() -> event.on(Objects.requireNonNull(listener)));
     }
 }

@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
 /** A channel to a node's {@code Shard} service over its HTTP port ({@link GrpcWeb}). It works with the same stubs as a gRPC channel. */
 final class HttpChannel extends Channel {
 
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeAddress node;
-    private final Means means;
+    private final Resources resources;
 
     /** The resources that all HTTP channels share. */
-    record Means(HttpClient client, ScheduledExecutorService timer, @Nullable String apiKey) implements AutoCloseable {
+    record Resources(HttpClient client, ScheduledExecutorService timer, @Nullable String apiKey) implements AutoCloseable {
 
-        static Means bearing(@Nullable String apiKey, Tls tls) {
+        static Resources create(@Nullable String apiKey, Tls tls) {
             var client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_MAX)
+                    .connectTimeout(CONNECT_TIMEOUT)
                     .sslContext(tls.context())
                     .executor(Executors.newVirtualThreadPerTaskExecutor()) // request bodies block on this executor
                     .build();
             var timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("http-deadlines").factory());
             timer.setRemoveOnCancelPolicy(true); // most calls end long before their deadline
-            return new Means(client, timer, apiKey);
+            return new Resources(client, timer, apiKey);
         }
 
         @Override
@@ -45,16 +45,16 @@ final class HttpChannel extends Channel {
         }
     }
 
-    HttpChannel(NodeAddress node, Means means) {
+    HttpChannel(NodeAddress node, Resources resources) {
         this.node = node;
-        this.means = means;
+        this.resources = resources;
     }
 
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
         var request = HttpRequest.newBuilder(URI.create(node.uri() + GrpcWeb.PATH + "/" + method.getFullMethodName())).header("Content-Type", GrpcWeb.CONTENT_TYPE);
-        if (means.apiKey() != null) request.header("Authorization", "Bearer " + means.apiKey());
-        return new HttpCall<>(method, options, request, means.client(), means.timer());
+        if (resources.apiKey() != null) request.header("Authorization", "Bearer " + resources.apiKey());
+        return new HttpCall<>(method, options, request, resources.client(), resources.timer());
     }
 
     @Override

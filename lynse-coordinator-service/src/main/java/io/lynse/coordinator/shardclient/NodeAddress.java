@@ -29,13 +29,13 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
         try {
             uri = new URI(text.strip());
         } catch (URISyntaxException malformed) {
-            throw refused(text, malformed.getReason());
+            throw invalid(text, malformed.getReason());
         }
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
-        if (!secure && !"http".equalsIgnoreCase(uri.getScheme())) throw refused(text, null);
-        if (uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null) throw refused(text, null);
-        if (uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/")) throw refused(text, "a path is not allowed");
-        if (uri.getPort() < 1 || uri.getPort() > 65_535) throw refused(text, "the port is missing or out of range");
+        if (!secure && !"http".equalsIgnoreCase(uri.getScheme())) throw invalid(text, null);
+        if (uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null) throw invalid(text, null);
+        if (uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/")) throw invalid(text, "a path is not allowed");
+        if (uri.getPort() < 1 || uri.getPort() > 65_535) throw invalid(text, "the port is missing or out of range");
         return new NodeAddress(uri.getHost(), uri.getPort(), secure);
     }
 
@@ -68,7 +68,7 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
         return uri();
     }
 
-    private static IllegalArgumentException refused(String text, @Nullable String reason) {
+    private static IllegalArgumentException invalid(String text, @Nullable String reason) {
         return new IllegalArgumentException("'" + text + "' is not a valid node address (" + EXPECTED + (reason == null ? "" : ": " + reason) + ")");
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
  * @param release its software version
  * @param clusterId its cluster, or empty if it has never joined one
  * @param group its shard group, or empty if it has never joined one
- * @param canLead whether it can accept writes now, in the epoch of its assignment
+ * @param canServeAsPrimary whether it can accept writes now, in the epoch of its assignment
  * @param role {@code standalone}, {@code primary} or {@code replica}
  * @param largestStamp the clock value of its largest stored order stamp
  * @param largestCollectionId its highest collection id, or 0 if it has no collections
- * @param copy the integrity of its data
- * @param primarySilence the time since it last received a message from its primary, or began to expect one; zero on a primary
- * @param primaryRefuses whether the primary's host has refused a connection since then
+ * @param integrity the integrity of its data
+ * @param sinceLastPrimaryContact the time since it last received a message from its primary, or began to expect one; zero on a primary
+ * @param primaryRefusedConnection whether the primary's host has refused a connection since then
  * @param draining whether it is shutting down
- * @param diskSilence how long its current log I/O has been blocked
+ * @param diskStall how long its current log I/O has been blocked
  * @param diskFull whether it rejects writes because its disk is full
- * @param trouble why it cannot be the primary, for operators; empty if there is no problem
- * @param files the progress of its rebuild, or null if none is running
- * @param compared its checksum comparison, or null if it is not a primary
- * @param unreached the members of its group that it cannot reach, by address, with the reason
+ * @param problem why it cannot be the primary, for operators; empty if there is no problem
+ * @param rebuild the progress of its rebuild, or null if none is running
+ * @param checksums its checksum comparison, or null if it is not a primary
+ * @param unreachableMembers the members of its group that it cannot reach, by address, with the reason
  * @param staleCalls the number of calls with an old epoch that it has rejected since it started
  * @param lastEpoch the epoch of its last log entry; none if the log is empty or the node's version does not report it
  * @param unverified whether, since it started, it has neither been the primary nor caught up with one
@@ -43,28 +43,28 @@ public record NodeReport(
         String group,
         Epoch seenEpoch,
         Epoch ledEpoch,
-        boolean canLead,
+        boolean canServeAsPrimary,
         Role role,
         Lsn lastLsn,
         Lsn committedLsn,
         long largestStamp,
         long largestCollectionId,
-        CopyState copy,
-        Duration primarySilence,
-        boolean primaryRefuses,
+        DataIntegrity integrity,
+        Duration sinceLastPrimaryContact,
+        boolean primaryRefusedConnection,
         boolean draining,
-        Duration diskSilence,
+        Duration diskStall,
         boolean diskFull,
-        String trouble,
-        @Nullable FilesTaken files,
-        @Nullable ComparedRows compared,
-        Map<String, String> unreached,
+        String problem,
+        @Nullable RebuildProgress rebuild,
+        @Nullable ChecksumStatus checksums,
+        Map<String, String> unreachableMembers,
         long staleCalls,
         Epoch lastEpoch,
         boolean unverified) {
 
     public NodeReport {
-        unreached = Map.copyOf(unreached);
+        unreachableMembers = Map.copyOf(unreachableMembers);
     }
 
     static NodeReport of(ProbeReply reply) {
@@ -81,15 +81,15 @@ public record NodeReport(
                 new Lsn(reply.getCommittedLsn()),
                 reply.getLargestStamp(),
                 reply.getLargestCollectionId(),
-                CopyState.named(reply.getCopy()),
+                DataIntegrity.named(reply.getCopy()),
                 Duration.ofMillis(reply.getPrimarySilentMillis()),
                 reply.getPrimaryRefuses(),
                 reply.getDraining(),
                 Duration.ofMillis(reply.getDiskSilentMillis()),
                 reply.getDiskFull(),
                 reply.getTrouble(),
-                reply.hasFiles() ? FilesTaken.of(reply.getFiles()) : null,
-                reply.hasCompared() ? ComparedRows.of(reply.getCompared()) : null,
+                reply.hasFiles() ? RebuildProgress.of(reply.getFiles()) : null,
+                reply.hasCompared() ? ChecksumStatus.of(reply.getCompared()) : null,
                 reply.getUnreachedList().stream().collect(Collectors.toMap(Unreached::getUri, Unreached::getReason, (_, later) -> later)),
                 reply.getStaleCalls(),
                 new Epoch(reply.getLastEpoch()),

@@ -14,34 +14,34 @@ final class OutgoingBody extends InputStream {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Deque<byte[]> waiting = new ArrayDeque<>();
-    private final Runnable room;
+    private final Deque<byte[]> queued = new ArrayDeque<>();
+    private final Runnable onReady;
     private byte[] current = new byte[0];
     private int read;
     private boolean complete;
-    private @Nullable String broken;
+    private @Nullable String abortReason;
 
     /**
      * Creates an empty body.
      *
-     * @param room called when the body can accept the next message
+     * @param onReady called when the body can accept the next message
      */
-    OutgoingBody(Runnable room) {
-        this.room = room;
+    OutgoingBody(Runnable onReady) {
+        this.onReady = onReady;
     }
 
     void add(byte[] message) {
         Frame frame = Frame.message(message);
         change(() -> {
-            waiting.add(frame.head());
-            waiting.add(frame.bytes());
+            queued.add(frame.head());
+            queued.add(frame.bytes());
         });
     }
 
-    boolean hasRoom() {
+    boolean isReady() {
         lock.lock();
         try {
-            return waiting.isEmpty();
+            return queued.isEmpty();
         } finally {
             lock.unlock();
         }
@@ -52,8 +52,8 @@ final class OutgoingBody extends InputStream {
     }
 
     /** Makes all further reads fail, so that the receiver cannot mistake a partial body for a complete one. */
-    void breakOff(String reason) {
-        change(() -> broken = reason);
+    void abort(String reason) {
+        change(() -> abortReason = reason);
     }
 
     private void change(Runnable change) {
@@ -91,14 +91,14 @@ final class OutgoingBody extends InputStream {
         byte[] next;
         lock.lock();
         try {
-            while (waiting.isEmpty() && !complete && broken == null) changed.awaitUninterruptibly();
-            if (broken != null) throw new IOException(broken);
-            next = waiting.poll();
-            if (next == null || !waiting.isEmpty()) return next;
+            while (queued.isEmpty() && !complete && abortReason == null) changed.awaitUninterruptibly();
+            if (abortReason != null) throw new IOException(abortReason);
+            next = queued.poll();
+            if (next == null || !queued.isEmpty()) return next;
         } finally {
             lock.unlock();
         }
-        room.run();
+        onReady.run();
         return next;
     }
 }

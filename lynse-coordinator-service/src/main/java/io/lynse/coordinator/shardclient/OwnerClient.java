@@ -52,10 +52,10 @@ public final class OwnerClient {
     public record ProposalId(byte[] proposer, long number) {}
 
     /** An update that an owner sends to a watcher. */
-    public sealed interface News {
+    public sealed interface Update {
         long position();
 
-        record Whole(long position, ClusterImage image) implements News {}
+        record FullImage(long position, ClusterImage image) implements Update {}
 
         /**
          * All changes between two log positions.
@@ -63,7 +63,7 @@ public final class OwnerClient {
          * @param after the position of the image to which the changes apply
          * @param records the changes; empty for a heartbeat
          */
-        record Changes(long after, long position, List<MetadataRecord> records) implements News {
+        record Changes(long after, long position, List<MetadataRecord> records) implements Update {
             public Changes {
                 records = List.copyOf(records);
             }
@@ -75,15 +75,15 @@ public final class OwnerClient {
      *
      * @param image null if the Raft group has no image yet
      */
-    public record Held(long position, @Nullable ClusterImage image) {}
+    public record ReadResult(long position, @Nullable ClusterImage image) {}
 
     /**
      * A committed proposal.
      *
      * @param records the resulting changes; empty if the command changed nothing
      */
-    public record Decided(long position, List<MetadataRecord> records) {
-        public Decided {
+    public record ProposalResult(long position, List<MetadataRecord> records) {
+        public ProposalResult {
             records = List.copyOf(records);
         }
     }
@@ -103,7 +103,7 @@ public final class OwnerClient {
     }
 
     public OwnerState describe(Deadline deadline) {
-        return call(CallErrors.Kind.READ, () -> state(within(deadline).describe(DescribeOwnerRequest.getDefaultInstance())));
+        return call(CallErrors.Kind.READ, () -> state(stubWith(deadline).describe(DescribeOwnerRequest.getDefaultInstance())));
     }
 
     /**
@@ -111,7 +111,7 @@ public final class OwnerClient {
      *
      * @throws LynseException the rejection; OutcomeUnknown if the command may have been committed or may still be
      */
-    public Decided propose(ProposalId id, Command command, Deadline deadline) {
+    public ProposalResult propose(ProposalId id, Command command, Deadline deadline) {
         return propose(id, OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build(), deadline);
     }
 
@@ -120,36 +120,36 @@ public final class OwnerClient {
         propose(id, OwnerEntry.newBuilder().setForm(ImageWire.image(first)).build(), deadline);
     }
 
-    private Decided propose(ProposalId id, OwnerEntry entry, Deadline deadline) {
+    private ProposalResult propose(ProposalId id, OwnerEntry entry, Deadline deadline) {
         var request = ProposeRequest.newBuilder().setProposerId(ByteString.copyFrom(id.proposer())).setProposalId(id.number()).setEntry(entry).build();
         return call(CallErrors.Kind.WRITE, () -> {
-            ProposeReply reply = within(deadline).propose(request);
+            ProposeReply reply = stubWith(deadline).propose(request);
             if (reply.hasRefused()) throw new LynseException(ErrorWire.error(reply.getRefused()));
-            return new Decided(reply.getPosition(), ChangeWire.records(reply.getAccepted()));
+            return new ProposalResult(reply.getPosition(), ChangeWire.records(reply.getAccepted()));
         });
     }
 
     /** Reads the image, confirmed by a quorum. */
-    public Held read(Deadline deadline) {
-        return call(CallErrors.Kind.READ, () -> held(within(deadline).read(ReadImageRequest.getDefaultInstance())));
+    public ReadResult read(Deadline deadline) {
+        return call(CallErrors.Kind.READ, () -> toReadResult(stubWith(deadline).read(ReadImageRequest.getDefaultInstance())));
     }
 
-    private static Held held(ReadImageReply reply) {
-        return new Held(reply.getPosition(), reply.hasImage() ? ImageWire.image(reply.getImage()) : null);
+    private static ReadResult toReadResult(ReadImageReply reply) {
+        return new ReadResult(reply.getPosition(), reply.hasImage() ? ImageWire.image(reply.getImage()) : null);
     }
 
     /**
      * Streams the changes after a position, until the deadline, an interrupt or a failure.
      *
-     * @param silence the idle timeout; an owner sends a heartbeat once per second
+     * @param idleTimeout the idle timeout; an owner sends a heartbeat once per second
      */
-    public void watch(String clusterId, long after, Deadline deadline, Duration silence, Consumer<News> listener) {
+    public void watch(String clusterId, long after, Deadline deadline, Duration idleTimeout, Consumer<Update> listener) {
         call(CallErrors.Kind.READ, () -> {
-            BlockingClientCall<?, WatchEvent> events = within(deadline).watch(WatchRequest.newBuilder().setClusterId(clusterId).setAfter(after).build());
+            BlockingClientCall<?, WatchEvent> events = stubWith(deadline).watch(WatchRequest.newBuilder().setClusterId(clusterId).setAfter(after).build());
             try {
                 long position = after;
-                for (WatchEvent event = next(events, silence); event != null; event = next(events, silence)) {
-                    listener.accept(news(position, event));
+                for (WatchEvent event = next(events, idleTimeout); event != null; event = next(events, idleTimeout)) {
+                    listener.accept(toUpdate(position, event));
                     position = event.getPosition();
                 }
             } finally {
@@ -159,19 +159,19 @@ public final class OwnerClient {
         });
     }
 
-    private static @Nullable WatchEvent next(BlockingClientCall<?, WatchEvent> events, Duration silence)
+    private static @Nullable WatchEvent next(BlockingClientCall<?, WatchEvent> events, Duration idleTimeout)
             throws InterruptedException, StatusException {
         try {
-            return events.read(silence.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException silent) {
-            throw Status.UNAVAILABLE.withDescription("no heartbeat for " + silence.toMillis() + " ms").asException();
+            return events.read(idleTimeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException timeout) {
+            throw Status.UNAVAILABLE.withDescription("no heartbeat for " + idleTimeout.toMillis() + " ms").asException();
         }
     }
 
-    private static News news(long after, WatchEvent event) {
+    private static Update toUpdate(long after, WatchEvent event) {
         return switch (event.getWhatCase()) {
-            case IMAGE -> new News.Whole(event.getPosition(), ImageWire.image(event.getImage()));
-            case CHANGES, WHAT_NOT_SET -> new News.Changes(after, event.getPosition(), ChangeWire.records(event.getChanges()));
+            case IMAGE -> new Update.FullImage(event.getPosition(), ImageWire.image(event.getImage()));
+            case CHANGES, WHAT_NOT_SET -> new Update.Changes(after, event.getPosition(), ChangeWire.records(event.getChanges()));
         };
     }
 
@@ -182,7 +182,7 @@ public final class OwnerClient {
      */
     public OwnerState join(UUID group, List<OwnerState.Owner> owners, Deadline deadline) {
         var request = JoinOwnersRequest.newBuilder().setGroupId(group.toString()).addAllOwners(owners.stream().map(OwnerClient::message).toList()).build();
-        return call(CallErrors.Kind.WRITE, () -> state(within(deadline).join(request)));
+        return call(CallErrors.Kind.WRITE, () -> state(stubWith(deadline).join(request)));
     }
 
     /**
@@ -198,7 +198,7 @@ public final class OwnerClient {
                 .addAllOwners(owners.stream().map(OwnerClient::message).toList())
                 .setUnderLease(lease.value())
                 .build();
-        return call(CallErrors.Kind.WRITE, () -> state(within(deadline).changeOwners(request)));
+        return call(CallErrors.Kind.WRITE, () -> state(stubWith(deadline).changeOwners(request)));
     }
 
     private static Owner message(OwnerState.Owner owner) {
@@ -220,7 +220,7 @@ public final class OwnerClient {
                 report.getMemberOf().isEmpty() ? null : report.getMemberOf());
     }
 
-    private MetadataOwnerGrpc.MetadataOwnerBlockingV2Stub within(Deadline deadline) {
+    private MetadataOwnerGrpc.MetadataOwnerBlockingV2Stub stubWith(Deadline deadline) {
         return stub.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -238,8 +238,8 @@ public final class OwnerClient {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is shutting down"), stopped);
-        } catch (IllegalArgumentException garbled) {
-            throw new LynseException(new LynseError.Internal(node + " sent invalid metadata: " + garbled.getMessage()), garbled);
+        } catch (IllegalArgumentException malformed) {
+            throw new LynseException(new LynseError.Internal(node + " sent invalid metadata: " + malformed.getMessage()), malformed);
         }
     }
 }

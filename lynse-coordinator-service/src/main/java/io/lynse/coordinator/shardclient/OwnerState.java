@@ -38,7 +38,7 @@ public record OwnerState(
         owners = List.copyOf(owners);
     }
 
-    public Optional<UUID> keeps() {
+    public Optional<UUID> raftGroup() {
         return Optional.ofNullable(group);
     }
 
@@ -52,16 +52,16 @@ public record OwnerState(
      *
      * <p>A removed owner keeps its old data. That data is ignored once all its successors have responded, because they either have newer data or have lost it. An owner that was down during its removal still lists itself, so the most recent membership of any node is used.
      *
-     * @param heard the state of every responding node, by gRPC address
+     * @param states the state of every responding node, by gRPC address
      */
-    public OwnerState besides(Map<String, OwnerState> heard) {
-        List<Owner> successors = heard.values().stream()
+    public OwnerState withoutLeftovers(Map<String, OwnerState> states) {
+        List<Owner> successors = states.values().stream()
                 .filter(other -> group != null && group.equals(other.group()) && other.applied() > applied)
                 .max(Comparator.comparingLong(OwnerState::applied))
                 .map(OwnerState::owners)
                 .orElse(owners);
-        boolean isOver = group != null && !successors.isEmpty() && successors.stream().noneMatch(owner -> owner.node().equals(node))
-                && successors.stream().allMatch(owner -> heard.containsKey(owner.address()));
-        return isOver ? new OwnerState(node, null, null, RaftRole.NONE, List.of(), null, 0, 0, term, false, memberOf != null ? memberOf : clusterId) : this;
+        boolean isRemoved = group != null && !successors.isEmpty() && successors.stream().noneMatch(owner -> owner.node().equals(node))
+                && successors.stream().allMatch(owner -> states.containsKey(owner.address()));
+        return isRemoved ? new OwnerState(node, null, null, RaftRole.NONE, List.of(), null, 0, 0, term, false, memberOf != null ? memberOf : clusterId) : this;
     }
 }

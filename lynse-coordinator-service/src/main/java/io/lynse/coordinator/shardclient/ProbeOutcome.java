@@ -5,12 +5,12 @@ import io.lynse.coordinator.status.NodeState;
 /** The outcome of one probe over one transport. */
 public sealed interface ProbeOutcome {
 
-    record Answered(NodeReport report) implements ProbeOutcome {}
+    record Responded(NodeReport report) implements ProbeOutcome {}
 
     /** The node responded, but rejected the probe because of its API key, protocol version or TLS settings. */
-    record Refused(NodeState state, String reason) implements ProbeOutcome {}
+    record Rejected(NodeState state, String reason) implements ProbeOutcome {}
 
-    record NoAnswer(String reason, Contact contact) implements ProbeOutcome {}
+    record NoResponse(String reason, Contact contact) implements ProbeOutcome {}
 
     /** How far the connection of a failed call got. */
     enum Contact {
@@ -19,6 +19,6 @@ public sealed interface ProbeOutcome {
         /** No connection was established. */
         NONE,
         /** A connection was established, but it may no longer work. */
-        MADE
+        ESTABLISHED
     }
 }

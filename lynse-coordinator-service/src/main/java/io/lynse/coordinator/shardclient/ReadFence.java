@@ -15,7 +15,7 @@ public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmati
         NONE
     }
 
-    io.lynse.wire.v1.ReadFence message() {
+    io.lynse.wire.v1.ReadFence toMessage() {
         return io.lynse.wire.v1.ReadFence.newBuilder()
                 .setGroup(group.value())
                 .setPrimaryEpoch(epoch.value())

@@ -57,7 +57,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Client for one shard node. It uses gRPC, or HTTP while the gRPC port is unreachable; the prober selects the transport through {@link #learn}. Every call blocks until it gets a response or its deadline passes, so callers run on virtual threads.
+ * Client for one shard node. It uses gRPC, or HTTP while the gRPC port is unreachable; the prober selects the transport through {@link #updateTransport}. Every call blocks until it gets a response or its deadline passes, so callers run on virtual threads.
  *
  * <p>Failures are thrown as {@link LynseException}, with either the node's error or the transport failure as classified by {@link CallErrors}.
  */
@@ -78,11 +78,11 @@ public final class ShardClient implements AutoCloseable {
     private static final long READ_ROW_BYTES = 256;
 
     private final NodeAddress address;
-    private final Ways ways;
+    private final NodeTransports transports;
 
-    ShardClient(NodeAddress address, Ways ways) {
+    ShardClient(NodeAddress address, NodeTransports transports) {
         this.address = address;
-        this.ways = ways;
+        this.transports = transports;
     }
 
     public NodeAddress address() {
@@ -91,7 +91,7 @@ public final class ShardClient implements AutoCloseable {
 
     /** Returns the transport that calls currently use. */
     public Transport transport() {
-        return ways.now();
+        return transports.current();
     }
 
     /**
@@ -100,7 +100,7 @@ public final class ShardClient implements AutoCloseable {
      * @return the number of rows removed if the entry is a compaction, otherwise 0
      * @throws LynseException if the entry was not appended, or with OutcomeUnknown if it may have been
      */
-    public EntryOutcome<Long> append(GroupFence fence, Entry entry, Deadline deadline) {
+    public EntryOutcome<Long> append(GroupFence fence, OutgoingEntry entry, Deadline deadline) {
         return write(fence, entry, deadline, reply -> reply.getCompacted().getRemoved());
     }
 
@@ -109,25 +109,25 @@ public final class ShardClient implements AutoCloseable {
      *
      * @return the ids that this claim, or an earlier identical one, reserved for the key, if any
      */
-    public EntryOutcome<Optional<Ids.Range>> claim(GroupFence fence, Entry entry, Deadline deadline) {
+    public EntryOutcome<Optional<Ids.Range>> claim(GroupFence fence, OutgoingEntry entry, Deadline deadline) {
         return write(fence, entry, deadline, reply -> reply.getClaimed().hasIds()
-                ? Optional.of(understood(reply.getClaimed().getIds(), Wire::range))
+                ? Optional.of(decode(reply.getClaimed().getIds(), Wire::range))
                 : Optional.empty());
     }
 
-    private <T> EntryOutcome<T> write(GroupFence fence, Entry entry, Deadline deadline, Function<WriteReply, T> result) {
+    private <T> EntryOutcome<T> write(GroupFence fence, OutgoingEntry entry, Deadline deadline, Function<WriteReply, T> result) {
         WriteReply reply = call(CallErrors.Kind.WRITE, () -> {
-            BlockingClientCall<WriteChunk, WriteReply> call = within(deadline).write();
+            BlockingClientCall<WriteChunk, WriteReply> call = stubWithDeadline(deadline).write();
             var header = WriteHeader.newBuilder()
-                    .setFence(fence.message())
+                    .setFence(fence.toMessage())
                     .setEntryType(entry.type().getNumber())
                     .setEntryVersion(ENTRY_VERSION)
                     .setEntryBytes(entry.bytes());
             boolean open = call.write(WriteChunk.newBuilder().setHeader(header).build());
-            if (open) Upload.send(entry.message(), call, chunk -> WriteChunk.newBuilder().setData(chunk).build());
+            if (open) ChunkedUpload.send(entry.message(), call, chunk -> WriteChunk.newBuilder().setData(chunk).build());
             return call.read();
         });
-        return reply.hasRefused() ? new EntryOutcome.Refused<>(ErrorWire.error(reply.getRefused())) : new EntryOutcome.Done<>(result.apply(reply));
+        return reply.hasRefused() ? new EntryOutcome.Rejected<>(ErrorWire.error(reply.getRefused())) : new EntryOutcome.Done<>(result.apply(reply));
     }
 
     /**
@@ -137,13 +137,13 @@ public final class ShardClient implements AutoCloseable {
      */
     public GroupHits search(ReadFence fence, CollectionId collection, Query query, RequestMemory memory, Deadline deadline) {
         var request = SearchRequest.newBuilder()
-                .setFence(fence.message())
+                .setFence(fence.toMessage())
                 .setOptions(Wire.options(collection, query.options()))
                 .setVector(Wire.vector(query.vector()))
                 .build();
-        SearchReply reply = call(CallErrors.Kind.READ, () -> within(deadline).search(request));
+        SearchReply reply = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).search(request));
         memory.countHeap(QUERY_BYTES + HIT_COPIES * reply.getSerializedSize());
-        Hits hits = understood(reply.getHits(), Wire::hits);
+        Hits hits = decode(reply.getHits(), Wire::hits);
         return new GroupHits(List.of(hits), reply.getHoldsTextIds());
     }
 
@@ -156,20 +156,20 @@ public final class ShardClient implements AutoCloseable {
     public GroupHits batchSearch(
             ReadFence fence, CollectionId collection, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
         var head = BatchSearchRequest.newBuilder()
-                .setFence(fence.message())
+                .setFence(fence.toMessage())
                 .setOptions(Wire.options(collection, options))
                 .setQueries(queries.count())
                 .setDimension(queries.dimension())
                 .build();
         var request = new BulkMessage(head, List.of(new BulkMessage.Part(BatchSearchRequest.VECTORS_FIELD_NUMBER, queries.data())));
         BatchSearchReply reply = call(CallErrors.Kind.READ, () -> {
-            BlockingClientCall<Chunk, Chunk> call = within(deadline).batchSearch();
-            Upload.send(request, call, chunk -> Chunk.newBuilder().setData(chunk).build());
-            ByteBuffer all = Download.all(call, memory);
+            BlockingClientCall<Chunk, Chunk> call = stubWithDeadline(deadline).batchSearch();
+            ChunkedUpload.send(request, call, chunk -> Chunk.newBuilder().setData(chunk).build());
+            ByteBuffer all = ChunkedDownload.readAll(call, memory);
             memory.countHeap(queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
             return BatchSearchReply.parseFrom(all);
         });
-        List<Hits> results = understood(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
+        List<Hits> results = decode(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
         return new GroupHits(results, reply.getHoldsTextIds());
     }
 
@@ -182,55 +182,55 @@ public final class ShardClient implements AutoCloseable {
             ReadFence fence, CollectionId collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory,
             Deadline deadline) {
         var request = ReadRowsRequest.newBuilder()
-                .setFence(fence.message())
+                .setFence(fence.toMessage())
                 .setCollectionId(collection.value())
                 .setWithoutVectors(!withVectors)
                 .setWithoutFields(!withFields);
         Wire.select(request, selection);
         return call(CallErrors.Kind.READ, () -> {
-            Wire.RowsAnswer answer = Wire.rowsAnswer(Download.all(within(deadline).readRows(request.build()), memory));
+            Wire.ParsedRowsReply answer = Wire.parseRowsReply(ChunkedDownload.readAll(stubWithDeadline(deadline).readRows(request.build()), memory));
             memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
-            return understood(answer, Wire::rows);
+            return decode(answer, Wire::rows);
         });
     }
 
     public CollectionStats describe(ReadFence fence, CollectionId collection, boolean withFieldNames, Deadline deadline) {
         var request = DescribeCollectionRequest.newBuilder()
-                .setFence(fence.message())
+                .setFence(fence.toMessage())
                 .setCollectionId(collection.value())
                 .setWithFieldNames(withFieldNames)
                 .build();
-        return understood(call(CallErrors.Kind.READ, () -> within(deadline).describeCollection(request)), Wire::stats);
+        return decode(call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).describeCollection(request)), Wire::stats);
     }
 
     /** Waits up to {@code wait} for the node to finish building the collection's index. */
     public IndexProgress awaitIndex(GroupFence fence, CollectionId collection, Duration wait, Deadline deadline) {
         var request = AwaitIndexRequest.newBuilder()
-                .setFence(fence.message())
+                .setFence(fence.toMessage())
                 .setCollectionId(collection.value())
                 .setWaitMillis(Math.toIntExact(wait.toMillis()))
                 .build();
-        IndexReport report = call(CallErrors.Kind.READ, () -> within(deadline).awaitIndex(request));
+        IndexReport report = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).awaitIndex(request));
         return new IndexProgress(report.getBuilding(), report.getFailed(), report.getState());
     }
 
-    public Holdings list(GroupFence fence, Deadline deadline) {
-        var request = ListCollectionsRequest.newBuilder().setFence(fence.message()).build();
-        ListCollectionsReply reply = call(CallErrors.Kind.READ, () -> within(deadline).listCollections(request));
-        List<CollectionInfo> collections = reply.getCollectionsList().stream().map(state -> understood(state, Wire::stats).info()).toList();
+    public GroupCatalog listCollections(GroupFence fence, Deadline deadline) {
+        var request = ListCollectionsRequest.newBuilder().setFence(fence.toMessage()).build();
+        ListCollectionsReply reply = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).listCollections(request));
+        List<CollectionInfo> collections = reply.getCollectionsList().stream().map(state -> decode(state, Wire::stats).info()).toList();
         var parameters = new HashMap<CollectionId, IndexParameters>();
         for (int i = 0; i < collections.size(); i++) {
             IndexMode mode = collections.get(i).indexMode();
             CollectionState state = reply.getCollections(i);
             if (mode == null || !state.hasIndexParameters()) continue;
-            parameters.put(collections.get(i).id(), understood(state.getIndexParameters(), given -> IndexWire.parameters(mode, given)));
+            parameters.put(collections.get(i).id(), decode(state.getIndexParameters(), given -> IndexWire.parameters(mode, given)));
         }
-        return new Holdings(List.copyOf(reply.getDatabasesList()), collections, parameters);
+        return new GroupCatalog(List.copyOf(reply.getDatabasesList()), collections, parameters);
     }
 
     public void checkpoint(GroupFence fence, CollectionId collection, Deadline deadline) {
-        var request = CheckpointRequest.newBuilder().setFence(fence.message()).setCollectionId(collection.value()).build();
-        CheckpointReply done = call(CallErrors.Kind.READ, () -> within(deadline).checkpoint(request));
+        var request = CheckpointRequest.newBuilder().setFence(fence.toMessage()).setCollectionId(collection.value()).build();
+        CheckpointReply done = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).checkpoint(request));
         log.atDebug().addKeyValue("node", address).addKeyValue("folded_lsn", done.getFoldedLsn()).log("checkpoint completed");
     }
 
@@ -240,60 +240,60 @@ public final class ShardClient implements AutoCloseable {
      * @return true if the handover is complete; false if it is still in progress or was cancelled
      */
     public boolean handOver(GroupFence fence, boolean begin, Deadline deadline) {
-        var request = HandOverRequest.newBuilder().setFence(fence.message()).setBegin(begin).build();
-        return call(CallErrors.Kind.READ, () -> within(deadline).handOver(request)).getHandedOver();
+        var request = HandOverRequest.newBuilder().setFence(fence.toMessage()).setBegin(begin).build();
+        return call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).handOver(request)).getHandedOver();
     }
 
     /** Marks a replica for rebuild from a snapshot of its primary. */
-    public void giveUpCopy(GroupFence fence, Deadline deadline) {
-        var request = GiveUpCopyRequest.newBuilder().setFence(fence.message()).build();
-        GiveUpCopyReply _ = call(CallErrors.Kind.WRITE, () -> within(deadline).giveUpCopy(request));
+    public void markForRebuild(GroupFence fence, Deadline deadline) {
+        var request = GiveUpCopyRequest.newBuilder().setFence(fence.toMessage()).build();
+        GiveUpCopyReply _ = call(CallErrors.Kind.WRITE, () -> stubWithDeadline(deadline).giveUpCopy(request));
     }
 
     /** Sends the node its group assignment and returns its status. Never throws, because the prober needs to know how a probe failed. */
-    public ProbeOutcome probe(View view, Deadline deadline) {
-        return probe(view, ways.now(), deadline);
+    public ProbeOutcome probe(GroupAssignment assignment, Deadline deadline) {
+        return probe(assignment, transports.current(), deadline);
     }
 
     /** Like {@link #probe(View, Deadline)}, but over the given transport. */
-    public ProbeOutcome probe(View view, Transport by, Deadline deadline) {
-        return probe(by, ProbeRequest.newBuilder().setView(view.message()).setUri(address.uri()).setLeaseEpoch(view.image().lease().epoch().value()).build(), deadline);
+    public ProbeOutcome probe(GroupAssignment assignment, Transport transport, Deadline deadline) {
+        return probe(transport, ProbeRequest.newBuilder().setView(assignment.message()).setUri(address.uri()).setLeaseEpoch(assignment.image().lease().epoch().value()).build(), deadline);
     }
 
     /** Like {@link #probe(View, Deadline)}, but without sending an assignment. */
     public ProbeOutcome probe(Deadline deadline) {
-        return probe(ways.now(), ProbeRequest.getDefaultInstance(), deadline);
+        return probe(transports.current(), ProbeRequest.getDefaultInstance(), deadline);
     }
 
     /**
      * Selects the transport for subsequent calls from the result of a probe.
      *
-     * @param http whether the node responded over HTTP after it failed to respond over gRPC
+     * @param httpResponded whether the node responded over HTTP after it failed to respond over gRPC
      */
-    public void learn(ProbeOutcome grpc, boolean http) {
-        ways.learn(grpc, http);
+    public void updateTransport(ProbeOutcome grpcOutcome, boolean httpResponded) {
+        transports.updateTransport(grpcOutcome, httpResponded);
     }
 
-    private ProbeOutcome probe(Transport by, ProbeRequest request, Deadline deadline) {
+    private ProbeOutcome probe(Transport transport, ProbeRequest request, Deadline deadline) {
         try {
-            return new ProbeOutcome.Answered(NodeReport.of(ways.stub(by, deadline).probe(request)));
+            return new ProbeOutcome.Responded(NodeReport.of(transports.stub(transport, deadline).probe(request)));
         } catch (StatusException | StatusRuntimeException failed) {
             Status status = Status.fromThrowable(failed);
             return switch (status.getCode()) {
                 case UNAUTHENTICATED, PERMISSION_DENIED ->
-                    new ProbeOutcome.Refused(NodeState.WRONG_KEY, "the node rejected this coordinator's API key; check --shard-api-key");
-                case UNIMPLEMENTED -> new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "the node uses an incompatible protocol version");
-                default -> Distrust.reason(status.getCause()) instanceof String distrust
-                        ? new ProbeOutcome.Refused(NodeState.WRONG_CERTIFICATE, distrust)
-                        : new ProbeOutcome.NoAnswer(CallErrors.reason(status), ways.contact(by, status));
+                    new ProbeOutcome.Rejected(NodeState.WRONG_KEY, "the node rejected this coordinator's API key; check --shard-api-key");
+                case UNIMPLEMENTED -> new ProbeOutcome.Rejected(NodeState.WRONG_VERSION, "the node uses an incompatible protocol version");
+                default -> TlsFailure.reason(status.getCause()) instanceof String tlsFailure
+                        ? new ProbeOutcome.Rejected(NodeState.WRONG_CERTIFICATE, tlsFailure)
+                        : new ProbeOutcome.NoResponse(CallErrors.reason(status), transports.contact(transport, status));
             };
-        } catch (IllegalArgumentException garbled) {
-            return new ProbeOutcome.Refused(NodeState.WRONG_VERSION, "the node's probe response is malformed: " + garbled.getMessage());
+        } catch (IllegalArgumentException malformed) {
+            return new ProbeOutcome.Rejected(NodeState.WRONG_VERSION, "the node's probe response is malformed: " + malformed.getMessage());
         }
     }
 
-    private ShardGrpc.ShardBlockingV2Stub within(Deadline deadline) {
-        return ways.stub(ways.now(), deadline);
+    private ShardGrpc.ShardBlockingV2Stub stubWithDeadline(Deadline deadline) {
+        return transports.stub(transports.current(), deadline);
     }
 
     private interface Call<T> {
@@ -305,34 +305,34 @@ public final class ShardClient implements AutoCloseable {
             return call.get();
         } catch (StatusException | StatusRuntimeException failed) {
             throw CallErrors.of(address, kind, failed);
-        } catch (InvalidProtocolBufferException garbled) {
-            throw unreadable(garbled);
-        } catch (InterruptedException stopped) {
+        } catch (InvalidProtocolBufferException malformed) {
+            throw malformedResponse(malformed);
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is stopping"), stopped);
+            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is stopping"), interrupted);
         }
     }
 
     /** Decodes part of a response. Decoding is a pure function, so any failure means that the node sent malformed data. */
-    private <M, T> T understood(M message, Function<M, T> meaning) {
+    private <M, T> T decode(M message, Function<M, T> decoder) {
         try {
-            return meaning.apply(message);
-        } catch (RuntimeException garbled) {
-            throw unreadable(garbled);
+            return decoder.apply(message);
+        } catch (RuntimeException malformed) {
+            throw malformedResponse(malformed);
         }
     }
 
-    private LynseException unreadable(Exception garbled) {
-        return new LynseException(new LynseError.Internal(address + " sent a malformed response"), garbled);
+    private LynseException malformedResponse(Exception malformed) {
+        return new LynseException(new LynseError.Internal(address + " sent a malformed response"), malformed);
     }
 
     /** Returns a client for this node in its role as a metadata owner. That client uses only gRPC. */
     public OwnerClient owner() {
-        return new OwnerClient(address, ways.grpc());
+        return new OwnerClient(address, transports.grpc());
     }
 
     @Override
     public void close() {
-        ways.close();
+        transports.close();
     }
 }

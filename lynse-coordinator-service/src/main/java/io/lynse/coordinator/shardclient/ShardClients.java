@@ -34,17 +34,17 @@ public final class ShardClients implements AutoCloseable {
 
     /** Idle time before a keepalive ping. If the ping times out, the connection is closed and its pending calls fail. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
-    private static final Duration KEEP_ALIVE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Map<String, ShardClient> clients = new ConcurrentHashMap<>();
     private final Function<NodeAddress, ManagedChannel> channels;
-    private final HttpChannel.Means http;
+    private final HttpChannel.Resources http;
     private final ExecutorService callbacks;
-    private volatile Consumer<String> lost = _ -> {};
+    private volatile Consumer<String> connectionLostListener = _ -> {};
 
-    private ShardClients(Function<NodeAddress, ManagedChannel> channels, HttpChannel.Means http, ExecutorService callbacks) {
+    private ShardClients(Function<NodeAddress, ManagedChannel> channels, HttpChannel.Resources http, ExecutorService callbacks) {
         this.channels = channels;
         this.http = http;
         this.callbacks = callbacks;
@@ -62,17 +62,17 @@ public final class ShardClients implements AutoCloseable {
             var builder = NettyChannelBuilder.forAddress(node.host(), node.grpcPort(), node.secure() ? tls.client() : InsecureChannelCredentials.create())
                     .executor(callbacks)
                     .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
-                    .keepAliveTimeout(KEEP_ALIVE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                     .maxInboundMessageSize(INBOUND_BYTES_MAX);
-            if (apiKey != null) builder.intercept(bearing(apiKey));
+            if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
             return builder.build();
-        }, HttpChannel.Means.bearing(apiKey, tls), callbacks);
+        }, HttpChannel.Resources.create(apiKey, tls), callbacks);
     }
 
     /** Creates clients on custom channels, for tests. */
-    public static ShardClients over(Function<NodeAddress, ManagedChannel> channels) {
-        return new ShardClients(channels, HttpChannel.Means.bearing(null, Tls.NONE), Executors.newVirtualThreadPerTaskExecutor());
+    public static ShardClients overChannels(Function<NodeAddress, ManagedChannel> channels) {
+        return new ShardClients(channels, HttpChannel.Resources.create(null, Tls.NONE), Executors.newVirtualThreadPerTaskExecutor());
     }
 
     /**
@@ -84,8 +84,8 @@ public final class ShardClients implements AutoCloseable {
         return clients.computeIfAbsent(uri, key -> {
             NodeAddress address = NodeAddress.parse(key);
             ManagedChannel channel = channels.apply(address);
-            watch(key, channel);
-            return new ShardClient(address, new Ways(channel, new HttpChannel(address, http)));
+            watchConnection(key, channel);
+            return new ShardClient(address, new NodeTransports(channel, new HttpChannel(address, http)));
         });
     }
 
@@ -94,16 +94,16 @@ public final class ShardClients implements AutoCloseable {
      *
      * @param listener receives a node's address as soon as a connection to it closes, even if no call is in progress; must not block
      */
-    public void whenLost(Consumer<String> listener) {
-        lost = listener;
+    public void onConnectionLost(Consumer<String> listener) {
+        connectionLostListener = listener;
     }
 
-    private void watch(String uri, ManagedChannel channel) {
-        ConnectivityState now = channel.getState(false);
-        if (now == ConnectivityState.SHUTDOWN) return;
-        channel.notifyWhenStateChanged(now, () -> {
-            if (now == ConnectivityState.READY) lost.accept(uri);
-            watch(uri, channel);
+    private void watchConnection(String uri, ManagedChannel channel) {
+        ConnectivityState state = channel.getState(false);
+        if (state == ConnectivityState.SHUTDOWN) return;
+        channel.notifyWhenStateChanged(state, () -> {
+            if (state == ConnectivityState.READY) connectionLostListener.accept(uri);
+            watchConnection(uri, channel);
         });
     }
 
@@ -114,7 +114,7 @@ public final class ShardClients implements AutoCloseable {
         callbacks.shutdownNow();
     }
 
-    private static ClientInterceptor bearing(String apiKey) {
+    private static ClientInterceptor bearerTokenInterceptor(String apiKey) {
         return new ClientInterceptor() {
             @Override
             public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {

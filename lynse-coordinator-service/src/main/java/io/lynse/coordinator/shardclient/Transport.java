@@ -11,14 +11,14 @@ public enum Transport {
     /**
      * Returns the transport to use after a probe. HTTP is used only if the gRPC port is unreachable: a slow node would be no faster over HTTP, and a node that rejects calls would reject them there too.
      *
-     * @param grpc the result of the gRPC probe
-     * @param http whether an HTTP probe got a response
+     * @param grpcOutcome the result of the gRPC probe
+     * @param httpResponded whether an HTTP probe got a response
      */
-    Transport after(ProbeOutcome grpc, boolean http) {
-        return switch (grpc) {
-            case ProbeOutcome.Answered _, ProbeOutcome.Refused _ -> GRPC;
-            case ProbeOutcome.NoAnswer(_, var contact) when contact != ProbeOutcome.Contact.MADE && http -> HTTP;
-            case ProbeOutcome.NoAnswer _ -> this;
+    Transport afterProbe(ProbeOutcome grpcOutcome, boolean httpResponded) {
+        return switch (grpcOutcome) {
+            case ProbeOutcome.Responded _, ProbeOutcome.Rejected _ -> GRPC;
+            case ProbeOutcome.NoResponse(_, var contact) when contact != ProbeOutcome.Contact.ESTABLISHED && httpResponded -> HTTP;
+            case ProbeOutcome.NoResponse _ -> this;
         };
     }
 

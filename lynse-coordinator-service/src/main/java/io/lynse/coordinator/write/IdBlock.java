@@ -13,37 +13,37 @@ public final class IdBlock {
     public sealed interface Next {
         record Taken(Ids.Range ids) implements Next {}
 
-        /** The caller must find the lowest id above all stored rows of the collection and pass it to {@link #floor}. */
-        record AskFloor() implements Next {}
+        /** The caller must find the lowest id above all stored rows of the collection and pass it to {@link #setFloor}. */
+        record NeedsFloor() implements Next {}
 
-        /** The caller must allocate {@code count} ids, none below {@code atLeast}, in the metadata, and call {@link #granted} on success. */
-        record Ask(long count, long atLeast) implements Next {}
+        /** The caller must allocate {@code count} ids, none below {@code atLeast}, in the metadata, and call {@link #onAllocated} on success. */
+        record NeedsAllocation(long count, long atLeast) implements Next {}
     }
 
-    private static final long BLOCK_MAX = 8192;
+    private static final long BLOCK_SIZE_MAX = 8192;
 
     private long next;
     private long end;
-    private long lastBlock;
+    private long lastBlockSize;
     private long atLeast = -1;
 
     /** Takes {@code count} consecutive ids (at least 1), or returns what the caller must do first. */
     public Next take(int count) {
-        if (atLeast < 0) return new Next.AskFloor();
+        if (atLeast < 0) return new Next.NeedsFloor();
         long missing = count - (end - next);
-        if (missing > 0) return new Next.Ask(Math.max(missing, Math.min(2 * lastBlock, BLOCK_MAX)), atLeast);
+        if (missing > 0) return new Next.NeedsAllocation(Math.max(missing, Math.min(2 * lastBlockSize, BLOCK_SIZE_MAX)), atLeast);
         var taken = new Ids.Range(next, count);
         next += count;
         return new Next.Taken(taken);
     }
 
-    public void floor(long lowestFree) {
+    public void setFloor(long lowestFree) {
         atLeast = lowestFree;
     }
 
-    public void granted(long first, long count) {
+    public void onAllocated(long first, long count) {
         if (first != end) next = first; // another coordinator allocated in between, so skip the rest of the old block
         end = first + count;
-        lastBlock = count;
+        lastBlockSize = count;
     }
 }

@@ -20,66 +20,66 @@ import java.util.stream.Collectors;
 /**
  * Generates integer ids, with one {@link IdBlock} per collection. Ids left in a block when the process exits are never used.
  *
- * <p>Writes with explicit ids do not update the metadata, so a generated id can collide with one that a client chose. The group then rejects the row, and {@link #forget} makes the next block start above all stored ids.
+ * <p>Writes with explicit ids do not update the metadata, so a generated id can collide with one that a client chose. The group then rejects the row, and {@link #invalidate} makes the next block start above all stored ids.
  */
 final class IdBlocks {
 
     /** Maximum wait for a collection's lock. It is longer than the wait for a restarting group. Without it, queued requests would each wait in turn for unavailable metadata. */
-    private static final Duration TURN_MAX = Duration.ofSeconds(20);
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
-    private final Map<CollectionId, Blocks> collections = new ConcurrentHashMap<>();
+    private final Map<CollectionId, CollectionAllocator> collections = new ConcurrentHashMap<>();
 
     IdBlocks(MetadataAuthority authority) {
         this.authority = authority;
     }
 
     /** Finds the lowest id above all stored rows of a collection. Called on first use and after a collision. */
-    interface Floor {
-        long ask();
+    interface FloorLookup {
+        long find();
     }
 
     /** Takes {@code count} consecutive ids (at least 1). */
-    Ids.Range take(CollectionId collection, int count, Floor floor, Deadline deadline) {
-        Blocks blocks = collections.computeIfAbsent(collection, Blocks::new);
-        forgetDropped();
+    Ids.Range take(CollectionId collection, int count, FloorLookup floor, Deadline deadline) {
+        CollectionAllocator blocks = collections.computeIfAbsent(collection, CollectionAllocator::new);
+        evictDroppedCollections();
         return blocks.take(count, floor, deadline);
     }
 
     /** Evicts dropped collections, for which there is no notification. Evicting a collection that is newer than the local image is safe: it only wastes the rest of a block, because the metadata never allocates an id twice. */
-    private void forgetDropped() {
+    private void evictDroppedCollections() {
         Collection<CollectionImage> declared = authority.image().collections().values();
         if (collections.size() <= declared.size()) return;
         collections.keySet().retainAll(declared.stream().map(CollectionImage::id).collect(Collectors.toSet()));
     }
 
-    void forget(CollectionId collection) {
+    void invalidate(CollectionId collection) {
         collections.remove(collection);
     }
 
-    private final class Blocks {
+    private final class CollectionAllocator {
 
         private final ReentrantLock lock = new ReentrantLock();
         private final CollectionId collection;
         private final IdBlock block = new IdBlock();
 
-        Blocks(CollectionId collection) {
+        CollectionAllocator(CollectionId collection) {
             this.collection = collection;
         }
 
-        private boolean locked(Deadline turn) {
+        private boolean tryLock(Deadline deadline) {
             try {
-                return lock.tryLock(turn.remainingNanos(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException stopped) {
+                return lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 return false;
             }
         }
 
-        Ids.Range take(int count, Floor floor, Deadline deadline) {
-            if (!locked(deadline.atMost(TURN_MAX))) {
+        Ids.Range take(int count, FloorLookup floor, Deadline deadline) {
+            if (!tryLock(deadline.atMost(LOCK_TIMEOUT))) {
                 throw new LynseException(new LynseError.Unavailable("timed out generating ids for collection " + collection + ": earlier requests are still waiting for the cluster metadata or a shard group", RETRY_AFTER));
             }
             try {
@@ -88,11 +88,11 @@ final class IdBlocks {
                         case IdBlock.Next.Taken(Ids.Range ids) -> {
                             return ids;
                         }
-                        case IdBlock.Next.AskFloor() -> block.floor(Preparation.step(floor::ask));
-                        case IdBlock.Next.Ask(long missing, long atLeast) -> {
-                            var accepted = Preparation.step(() -> authority.propose(new Command.AllocateIds(collection, missing, atLeast), deadline));
+                        case IdBlock.Next.NeedsFloor() -> block.setFloor(WritePreparation.step(floor::find));
+                        case IdBlock.Next.NeedsAllocation(long missing, long atLeast) -> {
+                            var accepted = WritePreparation.step(() -> authority.propose(new Command.AllocateIds(collection, missing, atLeast), deadline));
                             var granted = (MetadataRecord.IdsAllocated) accepted.records().getFirst();
-                            block.granted(granted.first(), granted.count());
+                            block.onAllocated(granted.first(), granted.count());
                         }
                     }
                 }

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.shardclient.Entry;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.BucketTable;
@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class KeyClaims {
 
     private final GroupCalls groups;
-    private final Duration attemptMax;
+    private final Duration attemptTimeout;
 
     /**
      * Creates the service.
      *
-     * @param attemptMax timeout for one claim attempt on one primary
+     * @param attemptTimeout timeout for one claim attempt on one primary
      */
-    KeyClaims(GroupCalls groups, Duration attemptMax) {
+    KeyClaims(GroupCalls groups, Duration attemptTimeout) {
         this.groups = groups;
-        this.attemptMax = attemptMax;
+        this.attemptTimeout = attemptTimeout;
     }
 
     /**
@@ -40,13 +40,13 @@ final class KeyClaims {
      * @throws LynseException KeyReused if a different request used the key, or Unavailable
      */
     Optional<Ids.Range> claim(CollectionImage collection, KeyedRequest request, RequestId claim, Ids.@Nullable Range ids, Deadline deadline) {
-        Entry entry = Entry.claimKey(claim, ids);
-        return Preparation.step(
-                () -> groups.write(home(collection, request.key()), attemptMax, deadline, (node, fence, attempt) -> node.claim(fence, entry, attempt)));
+        OutgoingEntry entry = OutgoingEntry.claimKey(claim, ids);
+        return WritePreparation.step(
+                () -> groups.write(homeGroup(collection, request.key()), attemptTimeout, deadline, (node, fence, attempt) -> node.claim(fence, entry, attempt)));
     }
 
     /** Returns the group that would store a row whose id is the key. */
-    private static ShardGroupId home(CollectionImage collection, IdempotencyKey key) {
+    private static ShardGroupId homeGroup(CollectionImage collection, IdempotencyKey key) {
         BucketTable table = collection.table();
         return table.groupOf(new BucketHash(collection.name(), table.bucketCount()).bucketOf(RowId.of(key.text())));
     }

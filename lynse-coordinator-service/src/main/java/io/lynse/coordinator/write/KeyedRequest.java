@@ -37,10 +37,10 @@ record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
     /**
      * Returns the write ids for the request's parts.
      *
-     * @param given the ids that a claim reserved for the rows, or null if the request has explicit ids
+     * @param claimedIds the ids that a claim reserved for the rows, or null if the request has explicit ids
      */
-    PartIds parts(Ids.@Nullable Range given) {
-        String source = given == null ? "rows" : "rows from " + given.start();
+    PartWriteIds parts(Ids.@Nullable Range claimedIds) {
+        String source = claimedIds == null ? "rows" : "rows from " + claimedIds.start();
         return part -> new RequestId(key.writeId(collection, source), RequestDigest.ofPart(digest, part.rows()));
     }
 }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record PartOutcome(Part part, @Nullable LynseError error) {
 
-    public enum Fate { WRITTEN, REFUSED, UNKNOWN }
+    public enum Status { WRITTEN, REFUSED, UNKNOWN }
 
-    public Fate fate() {
+    public Status status() {
         return switch (error) {
-            case null -> Fate.WRITTEN;
+            case null -> Status.WRITTEN;
             // After an internal error or a timeout, the node may still have appended the entry.
-            case LynseError.OutcomeUnknown _, LynseError.Internal _ -> Fate.UNKNOWN;
-            default -> Fate.REFUSED;
+            case LynseError.OutcomeUnknown _, LynseError.Internal _ -> Status.UNKNOWN;
+            default -> Status.REFUSED;
         };
     }
 }

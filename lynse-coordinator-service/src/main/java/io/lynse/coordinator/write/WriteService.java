@@ -5,7 +5,7 @@ import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.GroupCalls.Result;
 import io.lynse.coordinator.routing.RowPartition;
 import io.lynse.coordinator.routing.RowPartition.Part;
-import io.lynse.coordinator.shardclient.Entry;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteService {
 
     /** Timeout for one attempt to write one part, excluding the allowance for its size. */
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(15);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
     /** The throughput that the size allowance assumes: 4 MB/s, for a slow but healthy network and disk. */
     private static final long ATTEMPT_BYTES_PER_MILLI = 4_000;
@@ -47,7 +47,7 @@ public final class WriteService {
     private final IdBlocks blocks;
     private final KeyClaims claims;
     private final HybridClock clock;
-    private final PartIds nameless;
+    private final PartWriteIds randomWriteIds;
 
     /**
      * Creates the service.
@@ -58,9 +58,9 @@ public final class WriteService {
         this.authority = authority;
         this.groups = groups;
         this.blocks = new IdBlocks(authority);
-        this.claims = new KeyClaims(groups, ATTEMPT_MAX);
+        this.claims = new KeyClaims(groups, ATTEMPT_TIMEOUT);
         this.clock = clock;
-        this.nameless = PartIds.nameless(writeIds);
+        this.randomWriteIds = PartWriteIds.random(writeIds);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class WriteService {
     public Ids write(
             CollectionImage collection, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Supplier<Long> floor, Deadline deadline) {
         if (batch.count() == 0) return Ids.NONE;
-        refuseNonFinite(batch);
+        rejectNonFinite(batch);
         BatchRules.check(batch, collection.elementType());
         Ids ids = batch.ids();
         KeyedRequest keyed = key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(batch));
@@ -83,20 +83,20 @@ public final class WriteService {
         // All groups and all resent parts share one stamp; the row position breaks ties. A client retry gets a new stamp.
         long stamp = clock.next();
         return ids == null
-                ? generated(collection, batch, keyed, memory, stamp, floor, deadline)
-                : explicit(collection, batch, ids, keyed, memory, stamp, deadline);
+                ? writeWithGeneratedIds(collection, batch, keyed, memory, stamp, floor, deadline)
+                : writeWithExplicitIds(collection, batch, ids, keyed, memory, stamp, deadline);
     }
 
-    private Ids explicit(
+    private Ids writeWithExplicitIds(
             CollectionImage collection, RowBatch batch, Ids ids, @Nullable KeyedRequest keyed, RequestMemory memory, long stamp, Deadline deadline) {
-        PartIds named = claimed(collection, keyed, deadline);
-        conclude(send(RowPartition.of(collection, ids), named, (part, request) -> entry(collection, batch, part, stamp, request), memory, deadline), ids);
+        PartWriteIds writeIds = claimKey(collection, keyed, deadline);
+        throwIfFailed(send(RowPartition.of(collection, ids), writeIds, (part, request) -> entry(collection, batch, part, stamp, request), memory, deadline), ids);
         return ids;
     }
 
     /** Claims the idempotency key, if any, of a request with explicit ids. */
-    private PartIds claimed(CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
-        if (keyed == null) return nameless;
+    private PartWriteIds claimKey(CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
+        if (keyed == null) return randomWriteIds;
         claims.claim(collection, keyed, keyed.claim(), null, deadline);
         return keyed.parts(null);
     }
@@ -105,60 +105,60 @@ public final class WriteService {
      * Rows that get their ids together.
      *
      * @param round how many times a group has rejected the rows because of an id collision
-     * @param refusedBy the group that last rejected them, or null in the first round
+     * @param rejectedBy the group that last rejected them, or null in the first round
      */
-    private record Share(int[] rows, int round, @Nullable ShardGroupId refusedBy) {}
+    private record IdRound(int[] rows, int round, @Nullable ShardGroupId rejectedBy) {}
 
     /** Writes rows with generated ids. If a generated id collides with an explicit one, the group rejects its part and those rows get new ids. All other rows keep theirs. Each rejected part is retried separately, because different groups may respond on each client retry. */
-    private Ids generated(
+    private Ids writeWithGeneratedIds(
             CollectionImage collection, RowBatch batch, @Nullable KeyedRequest keyed, RequestMemory memory, long stamp, Supplier<Long> floor,
             Deadline deadline) {
         var ids = new long[batch.count()];
-        var settled = new ArrayList<PartOutcome>();
-        var shares = new ArrayDeque<Share>();
-        shares.add(new Share(IntStream.range(0, ids.length).toArray(), 0, null));
-        while (!shares.isEmpty()) {
-            Share share = shares.remove();
-            int[] rows = share.rows();
+        var finalOutcomes = new ArrayList<PartOutcome>();
+        var pendingRounds = new ArrayDeque<IdRound>();
+        pendingRounds.add(new IdRound(IntStream.range(0, ids.length).toArray(), 0, null));
+        while (!pendingRounds.isEmpty()) {
+            IdRound idRound = pendingRounds.remove();
+            int[] rows = idRound.rows();
             Ids.Range taken;
             try {
-                taken = idsFor(share, collection, keyed, floor, deadline);
-            } catch (LynseException none) {
-                if (share.refusedBy() == null) throw none;
+                taken = allocateIds(idRound, collection, keyed, floor, deadline);
+            } catch (LynseException failure) {
+                if (idRound.rejectedBy() == null) throw failure;
                 // Other rows may already be written, so report this failure as one part of the result.
-                settled.add(new PartOutcome(new Part(share.refusedBy(), rows), none.error()));
+                finalOutcomes.add(new PartOutcome(new Part(idRound.rejectedBy(), rows), failure.error()));
                 continue;
             }
             for (int i = 0; i < rows.length; i++) ids[rows[i]] = taken.intAt(i);
-            RowBatch given = batch.withIds(compact(ids));
+            RowBatch assigned = batch.withIds(toCompactIds(ids));
             List<PartOutcome> outcomes = send(
-                    positioned(RowPartition.of(collection, taken), rows),
-                    keyed == null ? nameless : keyed.parts(taken),
-                    (part, request) -> entry(collection, given, part, stamp, request),
+                    toRequestPositions(RowPartition.of(collection, taken), rows),
+                    keyed == null ? randomWriteIds : keyed.parts(taken),
+                    (part, request) -> entry(collection, assigned, part, stamp, request),
                     memory,
                     deadline);
-            if (outcomes.stream().anyMatch(WriteService::collided)) blocks.forget(collection.id());
+            if (outcomes.stream().anyMatch(WriteService::isIdCollision)) blocks.invalidate(collection.id());
             for (PartOutcome outcome : outcomes) {
-                if (share.round() < COLLISIONS_MAX && collided(outcome)) shares.add(new Share(outcome.part().rows(), share.round() + 1, outcome.part().group()));
-                else settled.add(outcome);
+                if (idRound.round() < COLLISIONS_MAX && isIdCollision(outcome)) pendingRounds.add(new IdRound(outcome.part().rows(), idRound.round() + 1, outcome.part().group()));
+                else finalOutcomes.add(outcome);
             }
         }
-        Ids given = compact(ids);
-        conclude(settled, given);
-        return given;
+        Ids assigned = toCompactIds(ids);
+        throwIfFailed(finalOutcomes, assigned);
+        return assigned;
     }
 
-    private Ids.Range idsFor(Share share, CollectionImage collection, @Nullable KeyedRequest keyed, Supplier<Long> floor, Deadline deadline) {
-        Ids.Range taken = blocks.take(collection.id(), share.rows().length, floor::get, deadline);
-        return keyed == null ? taken : claims.claim(collection, keyed, keyed.claim(share.round(), share.rows()), taken, deadline).orElseThrow();
+    private Ids.Range allocateIds(IdRound idRound, CollectionImage collection, @Nullable KeyedRequest keyed, Supplier<Long> floor, Deadline deadline) {
+        Ids.Range taken = blocks.take(collection.id(), idRound.rows().length, floor::get, deadline);
+        return keyed == null ? taken : claims.claim(collection, keyed, keyed.claim(idRound.round(), idRound.rows()), taken, deadline).orElseThrow();
     }
 
-    private static boolean collided(PartOutcome outcome) {
+    private static boolean isIdCollision(PartOutcome outcome) {
         return outcome.error() instanceof LynseError.InvalidArgument(String field, _) && field.equals("ids");
     }
 
     /** Converts the row positions of the parts from a subset of the rows to the whole request. */
-    private static List<Part> positioned(List<Part> parts, int[] rows) {
+    private static List<Part> toRequestPositions(List<Part> parts, int[] rows) {
         return parts.stream().map(part -> new Part(part.group(), Arrays.stream(part.rows()).map(row -> rows[row]).toArray())).toList();
     }
 
@@ -167,29 +167,29 @@ public final class WriteService {
      *
      * @param key the client's idempotency key, or null
      */
-    public void mark(CollectionImage collection, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+    public void setTombstones(CollectionImage collection, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
         if (ids.size() == 0) return;
-        PartIds named = claimed(collection, key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(ids, deleted)), deadline);
-        conclude(
+        PartWriteIds writeIds = claimKey(collection, key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(ids, deleted)), deadline);
+        throwIfFailed(
                 send(
                         RowPartition.of(collection, ids),
-                        named,
-                        (part, request) -> Entry.markRows(
+                        writeIds,
+                        (part, request) -> OutgoingEntry.markRows(
                                 collection.id(), part.rows().length == ids.size() ? ids : ids.pick(part.rows()), deleted, request),
                         RequestMemory.unbounded(),
                         deadline),
                 ids);
     }
 
-    private Entry entry(CollectionImage collection, RowBatch batch, Part part, long stamp, RequestId request) {
-        return Entry.writeRows(collection.id(), batch, part.rows(), stamp, request);
+    private OutgoingEntry entry(CollectionImage collection, RowBatch batch, Part part, long stamp, RequestId request) {
+        return OutgoingEntry.writeRows(collection.id(), batch, part.rows(), stamp, request);
     }
 
     private List<PartOutcome> send(
-            List<Part> parts, PartIds named, BiFunction<Part, RequestId, Entry> entries, RequestMemory memory, Deadline deadline) {
+            List<Part> parts, PartWriteIds writeIds, BiFunction<Part, RequestId, OutgoingEntry> entries, RequestMemory memory, Deadline deadline) {
         // Each part retains the memory, because parts in flight outlive an abandoned request.
         List<Result<Long>> results = groups.inParallel(
-                parts, part -> memory.held(() -> send(part, entries.apply(part, named.of(part)), deadline)));
+                parts, part -> memory.whileRetained(() -> send(part, entries.apply(part, writeIds.of(part)), deadline)));
         var outcomes = new ArrayList<PartOutcome>(parts.size());
         for (int i = 0; i < parts.size(); i++) {
             outcomes.add(new PartOutcome(parts.get(i), results.get(i) instanceof Result.Failed<Long>(LynseError error) ? error : null));
@@ -197,18 +197,18 @@ public final class WriteService {
         return outcomes;
     }
 
-    private long send(Part part, Entry entry, Deadline deadline) {
-        Duration attemptMax = ATTEMPT_MAX.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
-        return groups.write(part.group(), attemptMax, deadline, (node, fence, attempt) -> node.append(fence, entry, attempt));
+    private long send(Part part, OutgoingEntry entry, Deadline deadline) {
+        Duration attemptTimeout = ATTEMPT_TIMEOUT.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
+        return groups.write(part.group(), attemptTimeout, deadline, (node, fence, attempt) -> node.append(fence, entry, attempt));
     }
 
-    private static void conclude(List<PartOutcome> outcomes, Ids ids) {
-        WriteVerdict.of(outcomes, ids).ifPresent(error -> {
+    private static void throwIfFailed(List<PartOutcome> outcomes, Ids ids) {
+        WriteErrors.of(outcomes, ids).ifPresent(error -> {
             throw new LynseException(error);
         });
     }
 
-    private static void refuseNonFinite(RowBatch batch) {
+    private static void rejectNonFinite(RowBatch batch) {
         int row = batch.vectors().firstNonFiniteRow();
         if (row >= 0) throw new LynseException(LynseError.invalid("vectors", "vectors[" + row + "] has a component that is not finite"));
     }
@@ -219,10 +219,10 @@ public final class WriteService {
         if (collection.dimension() != 0) {
             throw new LynseException(LynseError.invalid("vectors", "Dimension mismatch: expected " + collection.dimension() + ", got " + dimension));
         }
-        Preparation.step(() -> authority.propose(new Command.FixDimension(collection.id(), dimension), deadline));
+        WritePreparation.step(() -> authority.propose(new Command.FixDimension(collection.id(), dimension), deadline));
     }
 
-    private static Ids compact(long[] ids) {
+    private static Ids toCompactIds(long[] ids) {
         for (int i = 1; i < ids.length; i++) {
             if (ids[i] != ids[0] + i) return Ids.of(ids);
         }

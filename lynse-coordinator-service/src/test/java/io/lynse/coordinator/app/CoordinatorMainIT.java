@@ -24,17 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 class CoordinatorMainIT {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path config;
     private final PrintStream standardError = System.err;
-    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream errorOutput = new ByteArrayOutputStream();
 
     @BeforeEach
     void capture() throws IOException {
-        config = folder.resolve("cluster.json");
+        config = directory.resolve("cluster.json");
         Files.writeString(config, "{\"shard_groups\": [{\"primary\": \"http://127.0.0.1:1\"}]}");
-        System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(errorOutput, true, StandardCharsets.UTF_8));
     }
 
     @AfterEach
@@ -43,97 +43,97 @@ class CoordinatorMainIT {
     }
 
     @Test
-    void withoutAConfig() {
+    void failsWithoutAConfig() {
         assertThat(run()).isEqualTo(2);
-        assertThat(lines()).startsWith("lynse serve: a coordinator needs --cluster-config FILE");
+        assertThat(stderr()).startsWith("lynse serve: a coordinator needs --cluster-config FILE");
     }
 
     @Test
-    void withoutAConfigAndWithOwnersThatAreNotHeard() {
-        Path state = folder.resolve("state.json");
+    void failsWithoutAConfigIfOwnersAreUnreachable() {
+        Path state = directory.resolve("state.json");
         assertThat(run("--metadata-owners", "http://127.0.0.1:1", "--cluster-state", state.toString(), "--port=0", "--metadata-wait-secs=0.5")).isOne();
-        assertThat(lines()).startsWith("lynse serve: no cluster was found").contains("http://127.0.0.1:1 ", "correct --metadata-owners").hasLineCount(1);
+        assertThat(stderr()).startsWith("lynse serve: no cluster was found").contains("http://127.0.0.1:1 ", "correct --metadata-owners").hasLineCount(1);
         assertThat(state).doesNotExist();
     }
 
     @Test
-    void withAConfigThatIsNotThere() {
-        assertThat(run("--cluster-config", folder.resolve("none.json").toString())).isEqualTo(2);
-        assertThat(lines()).startsWith("lynse serve: cluster config " + folder.resolve("none.json") + " does not exist");
+    void failsIfTheConfigIsMissing() {
+        assertThat(run("--cluster-config", directory.resolve("none.json").toString())).isEqualTo(2);
+        assertThat(stderr()).startsWith("lynse serve: cluster config " + directory.resolve("none.json") + " does not exist");
     }
 
     @Test
-    void withAMisspeltKey() throws IOException {
+    void suggestsACorrectionForAMisspelledKey() throws IOException {
         Files.writeString(config, "{\"shard_group\": [{\"primary\": \"http://127.0.0.1:1\"}]}");
         assertThat(run("--cluster-config", config.toString())).isEqualTo(2);
-        assertThat(lines()).startsWith("lynse: warning: ").contains("'shard_group'", "did you mean 'shard_groups'");
+        assertThat(stderr()).startsWith("lynse: warning: ").contains("'shard_group'", "did you mean 'shard_groups'");
     }
 
     @Test
-    void withABrokenConfig() throws IOException {
+    void failsIfTheConfigIsMalformed() throws IOException {
         Files.writeString(config, "{\"shard_groups\": [\n{");
         assertThat(run("--cluster-config", config.toString())).isEqualTo(2);
-        assertThat(lines()).startsWith("lynse serve: cluster config " + config + ", line 2").contains("expected an object like");
+        assertThat(stderr()).startsWith("lynse serve: cluster config " + config + ", line 2").contains("expected an object like");
     }
 
     @Test
-    void withAnUnknownFlag() {
+    void failsOnAnUnknownFlag() {
         assertThat(run("--cluster-confg", config.toString())).isEqualTo(2);
-        assertThat(lines()).contains("--cluster-confg");
+        assertThat(stderr()).contains("--cluster-confg");
     }
 
     @Test
-    void withATornStateAndNobodyToMakeItAnewFrom() throws IOException {
-        Path state = folder.resolve("state.json");
+    void failsIfTheCacheIsCorruptAndOwnersAreUnreachable() throws IOException {
+        Path state = directory.resolve("state.json");
         Files.writeString(state, "{\"format\": \"lynsedb-cl");
         assertThat(run("--cluster-config", config.toString(), "--cluster-state", state.toString(), "--port=0", "--metadata-wait-secs=0.5")).isOne();
-        assertThat(lines()).startsWith("lynse serve: the cluster state " + state + " is corrupt (line 1: not JSON").contains("http://127.0.0.1:1 ").hasLineCount(1);
+        assertThat(stderr()).startsWith("lynse serve: the cluster state " + state + " is corrupt (line 1: not JSON").contains("http://127.0.0.1:1 ").hasLineCount(1);
         assertThat(Files.readString(state)).isEqualTo("{\"format\": \"lynsedb-cl");
     }
 
     @Test
-    void whenANodeIsNeverHeard() {
-        Path state = folder.resolve("state.json");
+    void failsToFormAClusterIfANodeIsUnreachable() {
+        Path state = directory.resolve("state.json");
         assertThat(run("--cluster-config", config.toString(), "--cluster-state", state.toString(), "--port=0", "--metadata-wait-secs=0.5")).isOne();
-        assertThat(lines()).startsWith("lynse serve: a new cluster cannot be formed").contains("http://127.0.0.1:1 ").hasLineCount(1);
+        assertThat(stderr()).startsWith("lynse serve: a new cluster cannot be formed").contains("http://127.0.0.1:1 ").hasLineCount(1);
         assertThat(state).doesNotExist();
     }
 
     @Test
-    void theMetadataIsNotRecoveredUnasked() {
-        Path state = folder.resolve("state.json");
+    void metadataRecoveryRequiresConfirmation() {
+        Path state = directory.resolve("state.json");
         String[] recover = {"metadata", "recover", "--from-cache", "--cluster-config", config.toString(), "--cluster-state", state.toString()};
         assertThat(run("metadata", "recover", "--cluster-config", config.toString())).isEqualTo(2);
-        assertThat(lines()).contains("--from-cache");
-        written.reset();
+        assertThat(stderr()).contains("--from-cache");
+        errorOutput.reset();
         assertThat(run(recover)).isOne();
-        assertThat(lines()).contains("there is no cache at " + state);
+        assertThat(stderr()).contains("there is no cache at " + state);
         try (var cache = StateFile.open(state)) {
             cache.write(ClusterConfigFile.read(config).firstImage("cluster-7"));
-            written.reset();
+            errorOutput.reset();
             assertThat(run(recover)).as("the coordinator that owns the cache is running").isOne();
-            assertThat(lines()).contains("is in use by another coordinator");
+            assertThat(stderr()).contains("is in use by another coordinator");
         }
-        written.reset();
+        errorOutput.reset();
         assertThat(run(recover)).isEqualTo(2);
-        assertThat(lines()).contains("add --confirm-cluster cluster-7");
-        written.reset();
+        assertThat(stderr()).contains("add --confirm-cluster cluster-7");
+        errorOutput.reset();
         String[] confirmed = Arrays.copyOf(recover, recover.length + 2);
         confirmed[recover.length] = "--confirm-cluster";
         confirmed[recover.length + 1] = "cluster-7";
         assertThat(run(confirmed)).isOne();
-        assertThat(lines()).contains("cannot recover the metadata of cluster cluster-7: http://127.0.0.1:1 did not respond").doesNotContain("\tat ");
+        assertThat(stderr()).contains("cannot recover the metadata of cluster cluster-7: http://127.0.0.1:1 did not respond").doesNotContain("\tat ");
     }
 
     /** The cached metadata lets startup proceed until the port is bound. */
     @Test
-    void onAPortInUse() throws IOException {
-        try (var state = StateFile.open(folder.resolve("state.json"))) {
+    void failsIfThePortIsInUse() throws IOException {
+        try (var state = StateFile.open(directory.resolve("state.json"))) {
             state.write(ClusterConfigFile.read(config).firstImage("cluster"));
         }
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(run("--cluster-config", config.toString(), "--cluster-state", folder.resolve("state.json").toString(), "--port=" + taken.getLocalPort())).isOne();
-            assertThat(lines()).startsWith("lynse serve: port " + taken.getLocalPort() + " (HTTP) is in use").hasLineCount(1);
+            assertThat(run("--cluster-config", config.toString(), "--cluster-state", directory.resolve("state.json").toString(), "--port=" + taken.getLocalPort())).isOne();
+            assertThat(stderr()).startsWith("lynse serve: port " + taken.getLocalPort() + " (HTTP) is in use").hasLineCount(1);
         }
     }
 
@@ -141,7 +141,7 @@ class CoordinatorMainIT {
         return CoordinatorMain.run(List.of(args), Map.of());
     }
 
-    private String lines() {
-        return written.toString(StandardCharsets.UTF_8).strip();
+    private String stderr() {
+        return errorOutput.toString(StandardCharsets.UTF_8).strip();
     }
 }

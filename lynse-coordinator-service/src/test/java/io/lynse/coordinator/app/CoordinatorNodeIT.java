@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 class CoordinatorNodeIT {
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static int shardPort;
     private static ConfigurableApplicationContext coordinator;
@@ -49,13 +49,13 @@ class CoordinatorNodeIT {
         try (var free = new ServerSocket(0)) {
             shardPort = free.getLocalPort();
         }
-        var cluster = ClusterConfigFile.parse(folder.resolve("cluster.json"), """
+        var cluster = ClusterConfigFile.parse(directory.resolve("cluster.json"), """
                 {"databases": ["db"], "bucket_count": 8, "shard_groups": [{"primary": "http://127.0.0.1:%d"}]}""".formatted(shardPort));
-        try (var cache = StateFile.open(folder.resolve("state.json"))) {
+        try (var cache = StateFile.open(directory.resolve("state.json"))) {
             cache.write(cluster.firstImage("cluster"));
         }
         var settings = new CoordinatorSettings(
-                cluster, folder.resolve("state.json"), ApiKeys.NONE, "c", "http://c:7637", Duration.ofSeconds(5), cluster.inferredOwners(), Duration.ofSeconds(60));
+                cluster, directory.resolve("state.json"), ApiKeys.NONE, "c", "http://c:7637", Duration.ofSeconds(5), cluster.inferredOwners(), Duration.ofSeconds(60));
         coordinator = CoordinatorNode.start(
                 HttpApi.application(CoordinatorNode.class, Map.of(
                         "server.port", 0, "lynse.http.api-key", "sesame", "lynse.health.interval", "100ms", "lynse.health.failures", 2)),
@@ -68,7 +68,7 @@ class CoordinatorNodeIT {
     }
 
     @Test
-    void openPathsAreWrapped() {
+    void unauthenticatedRoutesUseTheEnvelope() {
         assertThat(get("/", "").at("/params/message").asString()).isEqualTo("LynseDB cluster coordinator");
         assertThat(get("/healthz", "").at("/params/status").asString()).isEqualTo("healthy");
     }
@@ -81,12 +81,12 @@ class CoordinatorNodeIT {
     }
 
     @Test
-    void theOtherPagesNeedTheKey() {
+    void otherRoutesRequireTheApiKey() {
         for (String path : List.of("/cluster_info", "/coordinator_status", "/metrics")) assertThat(send(path, "").statusCode()).isEqualTo(401);
     }
 
     @Test
-    void clusterInfoShowsTheDocumentTheNodesAndWhatIsWrong() {
+    void clusterInfoShowsMetadataNodesAndDegradedReasons() {
         JsonNode params = get("/cluster_info?tables=false", "sesame").at("/params");
         assertThat(params.at("/format").asString()).isEqualTo("lynsedb-cluster-state");
         assertThat(params.at("/databases/0").asString()).isEqualTo("db");
@@ -99,14 +99,14 @@ class CoordinatorNodeIT {
     }
 
     @Test
-    void aQueryParameterOfTheWrongTypeIsTheCallersMistake() {
-        HttpResponse<String> answer = send("/cluster_info?tables=abc", "sesame");
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(json(answer).at("/error").asString()).contains("tables", "abc");
+    void rejectsQueryParameterOfWrongType() {
+        HttpResponse<String> response = send("/cluster_info?tables=abc", "sesame");
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(json(response).at("/error").asString()).contains("tables", "abc");
     }
 
     @Test
-    void coordinatorStatusSaysWhereTheMetadataIs() {
+    void coordinatorStatusDescribesTheMetadataOwners() {
         JsonNode params = get("/coordinator_status", "sesame").at("/params");
         assertThat(params.at("/role").asString()).isEqualTo("single");
         assertThat(params.at("/coordinator_id").asString()).isEqualTo("c");
@@ -115,7 +115,7 @@ class CoordinatorNodeIT {
         assertThat(params.at("/metadata/replicated").asBoolean()).isFalse();
         assertThat(params.at("/metadata/owners/0").asString()).isEqualTo("http://127.0.0.1:" + shardPort);
         assertThat(params.at("/metadata/rpc_client").asString()).isEqualTo("grpc");
-        assertThat(params.at("/metadata/cache_path").asString()).isEqualTo(folder.resolve("state.json").toString());
+        assertThat(params.at("/metadata/cache_path").asString()).isEqualTo(directory.resolve("state.json").toString());
         assertThat(params.at("/metadata/configured_owners/0").asString()).isEqualTo("http://127.0.0.1:" + shardPort);
         await().untilAsserted(() -> {
             JsonNode metadata = get("/coordinator_status", "sesame").at("/params/metadata");
@@ -129,14 +129,14 @@ class CoordinatorNodeIT {
     }
 
     @Test
-    void metricsTellOfOwnersGroupsNodesAndBreakers() {
+    void metricsCoverOwnersGroupsNodesAndBreakers() {
         await().untilAsserted(() -> assertThat(send("/metrics", "sesame").body())
                 .contains("lynse_meta_owners 1.0", "lynse_meta_owners_healthy 0.0", "lynse_meta_decides 0.0", "lynse_group_leads{group=\"sg0\"} 0.0", "lynse_node_healthy{group=\"sg0\",node=\"http://127.0.0.1:" + shardPort + "\"} 0.0",
                         "resilience4j_circuitbreaker_state{name=\"http://127.0.0.1:" + shardPort + "\""));
     }
 
     @Test
-    void theOwnersThatAreAwayAreTold() {
+    void reportsUnreachableOwners() {
         await().untilAsserted(() -> {
             JsonNode metadata = get("/coordinator_status", "sesame").at("/params/metadata");
             assertThat(metadata.at("/degraded").asBoolean()).isTrue();
@@ -146,92 +146,92 @@ class CoordinatorNodeIT {
     }
 
     @Test
-    void aChoiceOfOwnersThatSaysNothingIsTheCallersMistake() {
-        HttpResponse<String> answer = post("/cluster/change-owners", "{\"owners\": [\"http://a:1\", \"nonsense\"]}");
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(json(answer).at("/error").asString()).contains("owners[1]", "nonsense");
+    void rejectsMalformedOwnerList() {
+        HttpResponse<String> response = post("/cluster/change-owners", "{\"owners\": [\"http://a:1\", \"nonsense\"]}");
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(json(response).at("/error").asString()).contains("owners[1]", "nonsense");
         assertThat(post("/cluster/change-owners", "{\"owners\": \"http://a:1\"}").statusCode()).isEqualTo(400);
         assertThat(post("/cluster/change-owners", "{}").body()).contains("missing field");
     }
 
     /** Runs the commands concurrently, because each one waits for a leader before it is validated. */
     @Test
-    void anOperatorsRequestNeedsTheKeyAndNamesWhatItLacks() throws Exception {
-        var verbs = List.of("switchover", "add-replica", "remove-replica", "mark-stale", "rebuild", "move", "force-promote");
+    void operatorCommandsRequireTheApiKeyAndValidFields() throws Exception {
+        var commands = List.of("switchover", "add-replica", "remove-replica", "mark-stale", "rebuild", "move", "force-promote");
         try (var callers = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<?> minimum = callers.submit(() -> namesWhatNoMinimumIs());
-            for (Future<?> each : verbs.stream().map(verb -> callers.submit(() -> namesWhatItLacks(verb))).toList()) each.get();
+            Future<?> minimum = callers.submit(() -> assertRejectsInvalidMinimum());
+            for (Future<?> each : commands.stream().map(command -> callers.submit(() -> assertRejectsInvalidRequests(command))).toList()) each.get();
             minimum.get();
         }
     }
 
-    private static void namesWhatNoMinimumIs() {
+    private static void assertRejectsInvalidMinimum() {
         String path = "/cluster/set-min-active-members";
         assertThat(postAs("not the key", path, "{\"min_active_members\": 1}").statusCode()).isEqualTo(401);
         Map.of(
                 "{}", "missing field `min_active_members`",
                 "{\"min_active_members\": -1}", "min_active_members must be at least 1: -1",
-                "{\"min_active_members\": 1.5}", "min_active_members: invalid type").forEach((body, told) -> {
-                    HttpResponse<String> refused = post(path, body);
-                    assertThat(refused.statusCode()).as(body).isEqualTo(400);
-                    assertThat(refused.body()).as(body).contains(told);
+                "{\"min_active_members\": 1.5}", "min_active_members: invalid type").forEach((body, expected) -> {
+                    HttpResponse<String> rejected = post(path, body);
+                    assertThat(rejected.statusCode()).as(body).isEqualTo(400);
+                    assertThat(rejected.body()).as(body).contains(expected);
                 });
     }
 
-    private static void namesWhatItLacks(String verb) {
-        String path = "/cluster/" + verb;
+    private static void assertRejectsInvalidRequests(String command) {
+        String path = "/cluster/" + command;
         assertThat(postAs("not the key", path, "{\"group\": \"sg0\"}").statusCode()).isEqualTo(401);
         HttpResponse<String> empty = post(path, "{}");
-        assertThat(empty.statusCode()).as(verb).isEqualTo(400);
-        assertThat(empty.body()).as(verb).contains("missing field", "group");
-        assertThat(post(path, "{\"group\": \" \"}").statusCode()).as(verb).isEqualTo(400);
-        String address = verb.equals("move") ? "from" : verb.equals("switchover") || verb.equals("force-promote") ? "to" : "uri";
+        assertThat(empty.statusCode()).as(command).isEqualTo(400);
+        assertThat(empty.body()).as(command).contains("missing field", "group");
+        assertThat(post(path, "{\"group\": \" \"}").statusCode()).as(command).isEqualTo(400);
+        String address = command.equals("move") ? "from" : command.equals("switchover") || command.equals("force-promote") ? "to" : "uri";
         HttpResponse<String> nonsense = post(path, "{\"group\": \"sg0\", \"" + address + "\": \"nonsense\"}");
-        assertThat(nonsense.statusCode()).as(verb).isEqualTo(400);
-        assertThat(json(nonsense).at("/error").asString()).as(verb).contains(address + ": ", "nonsense");
-        assertThat(post(path, "{\"group\": \"sg0\", \"adress\": \"http://a:1\"}").body()).as(verb).contains("unknown field `adress`");
+        assertThat(nonsense.statusCode()).as(command).isEqualTo(400);
+        assertThat(json(nonsense).at("/error").asString()).as(command).contains(address + ": ", "nonsense");
+        assertThat(post(path, "{\"group\": \"sg0\", \"adress\": \"http://a:1\"}").body()).as(command).contains("unknown field `adress`");
     }
 
     /** A failed command may have changed something, so it must appear in the audit log. */
     @Test
-    void anOperatorsChangeThatFailedIsAuditedToo() {
-        var logger = (Logger) LoggerFactory.getLogger(Operation.class);
-        var told = new ListAppender<ILoggingEvent>();
-        told.start();
-        logger.addAppender(told);
+    void auditsFailedOperatorCommands() {
+        var logger = (Logger) LoggerFactory.getLogger(AuditedOperation.class);
+        var appender = new ListAppender<ILoggingEvent>();
+        appender.start();
+        logger.addAppender(appender);
         try {
             assertThat(post("/cluster/change-owners", "{\"owners\": [\"http://a:1\"]}").statusCode()).isEqualTo(503);
         } finally {
-            logger.detachAppender(told);
+            logger.detachAppender(appender);
         }
-        assertThat(told.list).extracting(event -> event.getKeyValuePairs().toString()).satisfiesExactly(
+        assertThat(appender.list).extracting(event -> event.getKeyValuePairs().toString()).satisfiesExactly(
                 begun -> assertThat(begun).contains("change_owners", "http://a:1", "begun"),
                 failed -> assertThat(failed).contains("change_owners", "http://a:1", "failed: "));
     }
 
     @Test
-    void whatOnlyTheMetadataCanAnswerIsUnavailableAndNamesItsOwners() {
+    void metadataChangeFailsWith503AndNamesTheOwners() {
         await().untilAsserted(() -> { // retried, because a call that times out before it fails has a different message
-            HttpResponse<String> answer = post("/required_collection", "{\"database_name\": \"db\", \"collection_name\": \"c\", \"dim\": 2}");
-            assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(json(answer).at("/error").asString()).contains("the metadata owners have no quorum (http://127.0.0.1:" + shardPort + " cannot be reached", "no process is listening", "continue", "1 of 1")
+            HttpResponse<String> response = post("/required_collection", "{\"database_name\": \"db\", \"collection_name\": \"c\", \"dim\": 2}");
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(json(response).at("/error").asString()).contains("the metadata owners have no quorum (http://127.0.0.1:" + shardPort + " cannot be reached", "no process is listening", "continue", "1 of 1")
                     .doesNotContain("io exception", "finishConnect", ": /127.0.0.1");
         });
     }
 
     private static JsonNode get(String path, String key) {
-        HttpResponse<String> answer = send(path, key);
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(json(answer).at("/status").asString()).isEqualTo("success");
-        return json(answer);
+        HttpResponse<String> response = send(path, key);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(json(response).at("/status").asString()).isEqualTo("success");
+        return json(response);
     }
 
-    private static JsonNode json(HttpResponse<String> answer) {
-        return JsonMapper.shared().readTree(answer.body());
+    private static JsonNode json(HttpResponse<String> response) {
+        return JsonMapper.shared().readTree(response.body());
     }
 
     private static HttpResponse<String> send(String path, String key) {
-        return sent(request(path, key).build());
+        return execute(request(path, key).build());
     }
 
     private static HttpResponse<String> post(String path, String body) {
@@ -239,7 +239,7 @@ class CoordinatorNodeIT {
     }
 
     private static HttpResponse<String> postAs(String key, String path, String body) {
-        return sent(request(path, key).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)).build());
+        return execute(request(path, key).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)).build());
     }
 
     private static HttpRequest.Builder request(String path, String key) {
@@ -249,7 +249,7 @@ class CoordinatorNodeIT {
         return request;
     }
 
-    private static HttpResponse<String> sent(HttpRequest request) {
+    private static HttpResponse<String> execute(HttpRequest request) {
         try {
             return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (IOException | InterruptedException failed) {

@@ -83,23 +83,23 @@ class CoordinatorOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"--health-interval-secs=0", "--health-failures=0", "--coordinator-lease-secs=-1", "--metadata-wait-secs=0", "--metadata-owners=http://a:1,http://b:1", "--metadata-owners=nonsense",
         "--metadata-owners=https://a:1", "--coordinator-uri=host:7637"})
-    void refusesWhatCannotBe(String flag) {
+    void rejectsInvalidValues(String flag) {
         assertThatThrownBy(() -> parse(PLAIN, Map.of(), flag)).isInstanceOf(SettingsException.class);
     }
 
     @Test
-    void otherKeysAreAcceptedFromCoordinatorsWhileKeysAreChanged() {
+    void acceptsAdditionalShardKeysDuringRotation() {
         assertThat(parse(PLAIN, Map.of("LYNSE_SHARD_API_KEY", "old", "LYNSE_ACCEPTED_SHARD_API_KEYS", "new,next")).shardKeys()).isEqualTo(new ApiKeys("old", List.of("new", "next")));
         assertThatThrownBy(() -> parse(PLAIN, Map.of(), "--accepted-shard-api-keys=new")).hasMessageContaining("--accepted-shard-api-keys needs --shard-api-key");
     }
 
     @Test
-    void aProxyMayShowTheCertificate() {
+    void allowsHttpsUriWithoutACertificate() {
         assertThat(parse(PLAIN, Map.of(), "--coordinator-uri=https://proxy").coordinatorUri()).isEqualTo("https://proxy");
     }
 
     @Test
-    void twoOwnersAreRefusedWithTheReason() {
+    void rejectsTwoOwnersWithAReason() {
         assertThatThrownBy(() -> parse(PLAIN, Map.of(), "--metadata-owners=http://a:1,http://b:1"))
                 .hasMessageContaining("a quorum would need both");
     }
@@ -127,7 +127,7 @@ class CoordinatorOptionsTest {
         @Mixin
         private final CoordinatorOptions options = new CoordinatorOptions();
 
-        private @Nullable SettingsException refused;
+        private @Nullable SettingsException failure;
         private final ClusterConfig cluster;
         private final Map<String, String> environment;
         private @Nullable CoordinatorSettings settings;
@@ -143,8 +143,8 @@ class CoordinatorOptionsTest {
             try {
                 settings = options.settings(cluster, serve, environment);
                 properties = options.springProperties(cluster, serve, _ -> false);
-            } catch (SettingsException wrong) {
-                refused = wrong;
+            } catch (SettingsException invalid) {
+                failure = invalid;
             }
         }
     }
@@ -160,7 +160,7 @@ class CoordinatorOptionsTest {
     private static Parsed parsed(ClusterConfig cluster, Map<String, String> environment, String... args) {
         var command = new Parsed(cluster, environment);
         assertThat(ServeCommand.run(command, command.serve, List.of(args), environment)).isZero();
-        if (command.refused != null) throw command.refused;
+        if (command.failure != null) throw command.failure;
         return command;
     }
 

@@ -9,29 +9,29 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
-import io.lynse.coordinator.failover.Promotions;
+import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.Switchover;
-import io.lynse.coordinator.health.Alarms;
+import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.health.ClusterHealth;
-import io.lynse.coordinator.health.GroupWatch;
-import io.lynse.coordinator.health.Heartbeat;
-import io.lynse.coordinator.health.KeeperMeans;
+import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.health.MonitorScheduler;
+import io.lynse.coordinator.health.MonitorContext;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
-import io.lynse.coordinator.health.Peers;
-import io.lynse.coordinator.lease.LeaseKeeper;
-import io.lynse.coordinator.lease.LedCommands;
-import io.lynse.coordinator.metadata.LateAuthority;
-import io.lynse.coordinator.metadata.MemoryAuthority;
+import io.lynse.coordinator.health.CoordinatorPeers;
+import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.metadata.LaggingAuthority;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
-import io.lynse.coordinator.owners.OwnerKeeper;
+import io.lynse.coordinator.owners.OwnerController;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.HttpApi;
-import io.lynse.http.app.ServiceFace;
+import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.backend.CatalogOperations;
@@ -39,7 +39,7 @@ import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.backend.SearchOperations;
 import io.lynse.http.backend.WriteOperations;
-import io.lynse.http.net.Knock;
+import io.lynse.http.net.TcpProbe;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
@@ -87,13 +87,13 @@ class CoordinatorsIT {
     private static final String SHARD = "http://127.0.0.1:" + freePort();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final MemoryAuthority metadata = new MemoryAuthority(
+    private final InMemoryAuthority metadata = new InMemoryAuthority(
             ClusterConfigFile.parse(Path.of("cluster.json"), "{\"bucket_count\": 8, \"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}").firstImage("cluster"));
     private static final Duration LEASE = Duration.ofSeconds(15); // the holder uses 80% of this, which must outlast any JVM pause
     private static volatile CountDownLatch listing = new CountDownLatch(0);
     private static volatile boolean entered;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Coordinator leader;
     private Coordinator standby;
 
@@ -102,8 +102,8 @@ class CoordinatorsIT {
         listing = new CountDownLatch(0);
         entered = false;
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-        leader = new Coordinator("c1", metadata, folder);
-        standby = new Coordinator("c2", metadata, folder);
+        leader = new Coordinator("c1", metadata, directory);
+        standby = new Coordinator("c2", metadata, directory);
         await().until(() -> leader.status().at("/role").asString().equals("leader") && standby.status().at("/role").asString().equals("standby"));
     }
 
@@ -114,7 +114,7 @@ class CoordinatorsIT {
     }
 
     @Test
-    void eachSaysWhoLeads() {
+    void bothCoordinatorsReportTheLeader() {
         for (Coordinator coordinator : List.of(leader, standby)) {
             JsonNode status = coordinator.status();
             assertThat(status.at("/lease_enabled").asBoolean()).isTrue();
@@ -128,11 +128,11 @@ class CoordinatorsIT {
     }
 
     @Test
-    void aStandbySendsControlRequestsOn() {
-        HttpResponse<String> answer = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    void standbyForwardsControlRequests() {
+        HttpResponse<String> response = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         assertThat(metadata.image().databases()).containsExactly("db");
-        assertThat(metadata.commands()).contains(new Command.Led(metadata.image().lease().epoch(), new Command.CreateDatabase("db")));
+        assertThat(metadata.commands()).contains(new Command.UnderLease(metadata.image().lease().epoch(), new Command.CreateDatabase("db")));
     }
 
     @Test
@@ -157,15 +157,15 @@ class CoordinatorsIT {
     void aStoppingLeaderForwardsRequestsFromKeptAliveConnectionsToTheNextLeader() throws Exception {
         standby.close();
         leader.close();
-        leader = new Coordinator("c3", metadata, folder, Duration.ofMinutes(5));
+        leader = new Coordinator("c3", metadata, directory, Duration.ofMinutes(5));
         await().until(() -> metadata.image().lease().holder() != null);
-        standby = new Coordinator("c4", metadata, folder);
+        standby = new Coordinator("c4", metadata, directory);
         int port = URI.create(leader.uri).getPort();
         Thread stopping;
         try (var connection = new Socket("127.0.0.1", port)) {
             assertThat(createDatabase(connection, "", "before")).startsWith("HTTP/1.1 200");
             stopping = Thread.ofVirtual().start(leader::close);
-            await().until(() -> Knock.isRefused("127.0.0.1", port) && standby.status().at("/leads").asBoolean());
+            await().until(() -> TcpProbe.isRefused("127.0.0.1", port) && standby.status().at("/leads").asBoolean());
             assertThat(createDatabase(connection, "", "during")).startsWith("HTTP/1.1 200").contains("Connection: close");
         }
         stopping.join();
@@ -199,40 +199,40 @@ class CoordinatorsIT {
 
     /** Otherwise the standby would serve the next request from an image without the change. */
     @Test
-    void whatALateStandbySentOnItShowsWhenItAnswers() {
-        var late = new LateAuthority(metadata, Duration.ofMillis(300));
-        try (late; var c3 = new Coordinator("c3", late, folder)) {
+    void laggingStandbyWaitsForItsImageBeforeResponding() {
+        var late = new LaggingAuthority(metadata, Duration.ofMillis(300));
+        try (late; var c3 = new Coordinator("c3", late, directory)) {
             await().until(() -> c3.status().at("/leader/leader_uri").asString().equals(leader.uri));
-            HttpResponse<String> answer = c3.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
-            var shown = late.image().databases();
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-            assertThat(shown).containsExactly("db");
-            assertThat(answer.body()).isEqualTo(leader.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY).body());
+            HttpResponse<String> response = c3.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
+            var visible = late.image().databases();
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+            assertThat(visible).containsExactly("db");
+            assertThat(response.body()).isEqualTo(leader.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY).body());
         }
     }
 
     @Test
-    void theLeadersRefusalComesBackAsItIs() {
+    void relaysTheLeadersErrorUnchanged() {
         String wrong = "{\"database_name\": \"no such / name\"}";
-        HttpResponse<String> there = leader.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
-        HttpResponse<String> here = standby.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
-        assertThat(there.statusCode()).isEqualTo(400);
-        assertThat(here.statusCode()).isEqualTo(400);
-        assertThat(here.body()).isEqualTo(there.body());
-        assertThat(here.headers().firstValue("Content-Type")).isEqualTo(there.headers().firstValue("Content-Type"));
+        HttpResponse<String> direct = leader.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
+        HttpResponse<String> forwarded = standby.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
+        assertThat(direct.statusCode()).isEqualTo(400);
+        assertThat(forwarded.statusCode()).isEqualTo(400);
+        assertThat(forwarded.body()).isEqualTo(direct.body());
+        assertThat(forwarded.headers().firstValue("Content-Type")).isEqualTo(direct.headers().firstValue("Content-Type"));
     }
 
     @Test
-    void whatWasSentOnIsNotSentOnAgain() {
-        HttpResponse<String> answer = standby.post(
+    void doesNotForwardARequestTwice() {
+        HttpResponse<String> response = standby.post(
                 "/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY, ForwardPolicy.PROXIED, "1");
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(JsonMapper.shared().readTree(answer.body()).at("/error").asString()).isEqualTo("coordinator is standby and cannot proxy this request");
-        assertThat(answer.headers().firstValue("Retry-After")).contains("1");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(JsonMapper.shared().readTree(response.body()).at("/error").asString()).isEqualTo("coordinator is standby and cannot proxy this request");
+        assertThat(response.headers().firstValue("Retry-After")).contains("1");
     }
 
     @Test
-    void nobodysRequestIsSentOnWithoutHisKey() {
+    void doesNotForwardUnauthenticatedRequests() {
         assertThat(standby.post("/create_database", "{\"database_name\": \"db\"}").statusCode()).isEqualTo(401);
         assertThat(standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer wrong").statusCode()).isEqualTo(401);
         assertThat(metadata.image().databases()).isEmpty();
@@ -245,24 +245,24 @@ class CoordinatorsIT {
 
     @Test
     @Tag("long") // asserts a duration
-    void whereNobodyCanLeadItSaysSoInTime() {
+    void rejectsPromptlyWithoutALeader() {
         assertThat(assertRejectedWithoutALeader()).isLessThan(Duration.ofSeconds(10));
     }
 
     /** Returns how long the rejected request took. */
     private Duration assertRejectedWithoutALeader() {
-        metadata.silence(true);
+        metadata.setUnavailable(true);
         // The leader considers its lease expired before the standby does. In between, the standby forwards requests that the leader rejects.
         await().atMost(Duration.ofSeconds(60)).until(() -> !leader.status().at("/leads").asBoolean());
         long before = System.nanoTime();
-        HttpResponse<String> answer = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(JsonMapper.shared().readTree(answer.body()).at("/error").asString()).startsWith("no active coordinator leader is available");
+        HttpResponse<String> response = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(JsonMapper.shared().readTree(response.body()).at("/error").asString()).startsWith("no active coordinator leader is available");
         return Duration.ofNanos(System.nanoTime() - before);
     }
 
     @Test
-    void aStopHandsTheLeaseOver() {
+    void shutdownHandsOverTheLease() {
         leader.close();
         await().until(() -> standby.status().at("/role").asString().equals("single"));
         assertThat(standby.status().at("/leads").asBoolean()).isTrue();
@@ -273,35 +273,35 @@ class CoordinatorsIT {
 
     /** The duplicate has the same id but its own cache file. */
     @Test
-    void aSecondProcessOfOneIdSaysSoAndLeavesTheLeadToTheFirst() {
-        var logger = (Logger) LoggerFactory.getLogger(LeaseKeeper.class);
-        var told = new ListAppender<ILoggingEvent>();
-        told.list = new CopyOnWriteArrayList<>(); // the lease thread appends concurrently
-        told.start();
-        logger.addAppender(told);
-        try (var twin = new Coordinator("c2", metadata, folder.resolve("twin"))) {
+    void duplicateCoordinatorIdWarnsAndDoesNotBecomeLeader() {
+        var logger = (Logger) LoggerFactory.getLogger(LeaseController.class);
+        var appender = new ListAppender<ILoggingEvent>();
+        appender.list = new CopyOnWriteArrayList<>(); // the lease thread appends concurrently
+        appender.start();
+        logger.addAppender(appender);
+        try (var duplicate = new Coordinator("c2", metadata, directory.resolve("twin"))) {
             await().untilAsserted(
-                    () -> assertThat(twin.status().at("/warning").asString("")).contains("another process with coordinator id c2", standby.uri, "--coordinator-id"));
-            await().until(() -> told.list.stream().anyMatch(event -> event.getMessage().startsWith("another process with this --coordinator-id is running")));
+                    () -> assertThat(duplicate.status().at("/warning").asString("")).contains("another process with coordinator id c2", standby.uri, "--coordinator-id"));
+            await().until(() -> appender.list.stream().anyMatch(event -> event.getMessage().startsWith("another process with this --coordinator-id is running")));
             assertThat(standby.status().has("warning")).isFalse();
             leader.close();
             await().until(() -> standby.status().at("/leads").asBoolean());
-            assertThat(twin.status().at("/leads").asBoolean()).isFalse();
+            assertThat(duplicate.status().at("/leads").asBoolean()).isFalse();
         } finally {
-            logger.detachAppender(told);
+            logger.detachAppender(appender);
         }
     }
 
     /** The lease release is lost, as after a kill. The cache file identifies the previous process as this one's predecessor. */
     @Test
-    void whoIsStartedAgainAfterAKillDoesNotTakeItsPredecessorForAnother() {
+    void restartAfterKillIsNotMistakenForADuplicate() {
         standby.close();
-        metadata.silence(true);
+        metadata.setUnavailable(true);
         leader.close();
-        metadata.silence(false);
-        try (var again = new Coordinator("c1", metadata, folder)) {
-            assertThat(again.status().has("warning")).isFalse();
-            await().until(() -> again.status().at("/leads").asBoolean());
+        metadata.setUnavailable(false);
+        try (var restarted = new Coordinator("c1", metadata, directory)) {
+            assertThat(restarted.status().has("warning")).isFalse();
+            await().until(() -> restarted.status().at("/leads").asBoolean());
         }
     }
 
@@ -328,7 +328,7 @@ class CoordinatorsIT {
 
     /** The leader cannot reach the shard node. The message claims that the other coordinator can. */
     @Test
-    void onlyCoordinatorsAreHeard() throws InterruptedException {
+    void peerRouteRequiresTheCoordinatorKey() throws InterruptedException {
         String reached = "{\"group\": \"sg0\", \"kind\": \"reached\", \"uri\": \"" + SHARD + "\"}";
         String authorized = "Bearer " + API_KEY;
         assertThat(leader.post(HttpPeers.PATH, reached).statusCode()).isEqualTo(401);
@@ -343,10 +343,10 @@ class CoordinatorsIT {
     }
 
     @Test
-    void whatIsNoMessageIsRefused() {
-        HttpResponse<String> answer = leader.post(HttpPeers.PATH, "{\"group\": \"sg0\"}", "Authorization", "Bearer " + API_KEY, CoordinatorKeys.HEADER, SHARD_KEY);
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains("kind");
+    void rejectsMalformedPeerMessage() {
+        HttpResponse<String> response = leader.post(HttpPeers.PATH, "{\"group\": \"sg0\"}", "Authorization", "Bearer " + API_KEY, CoordinatorKeys.HEADER, SHARD_KEY);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("kind");
     }
 
     // In-process coordinator
@@ -364,15 +364,15 @@ class CoordinatorsIT {
         final String uri;
         private final ConfigurableApplicationContext context;
 
-        Coordinator(String id, MetadataAuthority metadata, Path folder) {
-            this(id, metadata, folder, Duration.ZERO);
+        Coordinator(String id, MetadataAuthority metadata, Path directory) {
+            this(id, metadata, directory, Duration.ZERO);
         }
 
-        Coordinator(String id, MetadataAuthority metadata, Path folder, Duration drainTimeout) {
+        Coordinator(String id, MetadataAuthority metadata, Path directory, Duration drainTimeout) {
             int port = freePort();
             uri = "http://127.0.0.1:" + port;
             var cluster = ClusterConfigFile.parse(Path.of("cluster.json"), "{\"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}");
-            var settings = new CoordinatorSettings(cluster, folder.resolve(id), ApiKeys.of(SHARD_KEY), id, uri, LEASE, cluster.inferredOwners(), Duration.ofSeconds(5));
+            var settings = new CoordinatorSettings(cluster, directory.resolve(id), ApiKeys.of(SHARD_KEY), id, uri, LEASE, cluster.inferredOwners(), Duration.ofSeconds(5));
             var application = HttpApi.application(Wiring.class, Map.of("server.port", port, "lynse.http.api-key", API_KEY,
                     "lynse.http.json-limit", "1MB", "lynse.http.drain-timeout", drainTimeout.toMillis() + "ms"));
             application.addInitializers(starting -> {
@@ -420,7 +420,7 @@ class CoordinatorsIT {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @Import({HttpApi.class, Coordination.class})
+    @Import({HttpApi.class, CoordinatorPeering.class})
     static class Wiring {
 
         @Bean
@@ -434,29 +434,29 @@ class CoordinatorsIT {
         }
 
         @Bean(initMethod = "start")
-        Heartbeat heartbeat(MetadataAuthority authority, LeaseKeeper lease, Peers peers, ClusterHealth health, CoordinatorSettings settings) {
+        MonitorScheduler monitorScheduler(MetadataAuthority authority, LeaseController lease, CoordinatorPeers peers, ClusterHealth health, CoordinatorSettings settings) {
             ShardClients shards = ShardClients.overNetwork(SHARD_KEY, Tls.NONE);
-            var promotions = new Promotions();
-            var means = new KeeperMeans(authority, lease, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, settings.coordinatorUri()), promotions, health,
-                    new HybridClock(System::currentTimeMillis), new Alarms(health), settings.coordinatorUri(), Duration.ofMillis(200));
-            return new Heartbeat(means, NodeBreaker.registry(2), _ -> {}, new GroupWatch.Settings(Duration.ofMillis(100), true));
+            var promotions = new PromotionStats();
+            var monitorContext = new MonitorContext(authority, lease, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, settings.coordinatorUri()), promotions, health,
+                    new HybridClock(System::currentTimeMillis), new PendingAlarms(health), settings.coordinatorUri(), Duration.ofMillis(200));
+            return new MonitorScheduler(monitorContext, NodeBreaker.registry(2), _ -> {}, new GroupMonitorCore.Settings(Duration.ofMillis(100), true));
         }
 
         @Bean
-        ClusterController clusterController(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseKeeper lease) {
-            var noOwners = new OwnerKeeper(authority::image, List.of(), List.of(), _ -> {
+        ClusterController clusterController(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseController lease) {
+            var noOwners = new OwnerController(authority::image, List.of(), List.of(), _ -> {
                 throw new UnsupportedOperationException("there are none");
             }, Optional::empty, Duration.ofDays(1));
             return new ClusterController(settings, authority, health, lease, noOwners);
         }
 
         @Bean
-        ServiceFace face(MetadataAuthority authority, ClusterHealth health) {
-            return new CoordinatorFace(authority, health);
+        ServiceInfo serviceInfo(MetadataAuthority authority, ClusterHealth health) {
+            return new CoordinatorInfo(authority, health);
         }
 
         @Bean
-        Backend backend(LedCommands commands) {
+        Backend backend(LeaderCommands commands) {
             InvocationHandler handler = (_, method, arguments) -> {
                 switch (method.getName()) {
                     case "createDatabase" -> commands.propose(new Command.CreateDatabase((String) arguments[0]), (Deadline) arguments[2]);

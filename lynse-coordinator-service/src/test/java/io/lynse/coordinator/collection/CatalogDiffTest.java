@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.collection.CatalogDiff.Comparison;
-import io.lynse.coordinator.shardclient.Holdings;
+import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
@@ -38,57 +38,57 @@ class CatalogDiffTest {
     static final CollectionName MORE = new CollectionName("db", "more");
 
     // The metadata has database db with docs (id 1, FLAT-IP, a description) and more (id 2, no index). Ids 3 to 9 belonged to dropped collections.
-    static final ClusterImage IMAGE = declared();
+    static final ClusterImage IMAGE = buildImage();
 
     static final List<Arguments> TABLE = List.of(
-            arguments("catalog already matches", holds(List.of("db"), docs("FLAT-IP", "texts"), more()), List.of()),
-            arguments("a fresh node", holds(List.of()), List.of(new CatalogRepair.CreateDatabase("db"), create(DOCS), create(MORE))),
-            arguments("missed a collection create", holds(List.of("db"), more()), List.of(create(DOCS))),
-            arguments("missed a collection drop", holds(List.of("db"), docs("FLAT-IP", "texts"), more(), info(7, "old", null, null)),
+            arguments("catalog already matches", catalog(List.of("db"), docs("FLAT-IP", "texts"), more()), List.of()),
+            arguments("a fresh node", catalog(List.of()), List.of(new CatalogRepair.CreateDatabase("db"), create(DOCS), create(MORE))),
+            arguments("missed a collection create", catalog(List.of("db"), more()), List.of(create(DOCS))),
+            arguments("missed a collection drop", catalog(List.of("db"), docs("FLAT-IP", "texts"), more(), info(7, "old", null, null)),
                     List.of(new CatalogRepair.Drop(new CollectionId(7)))),
-            arguments("name reused by a new collection", holds(List.of("db"), info(9, "docs", "FLAT-IP", "texts"), more()),
+            arguments("name reused by a new collection", catalog(List.of("db"), info(9, "docs", "FLAT-IP", "texts"), more()),
                     List.of(new CatalogRepair.Drop(new CollectionId(9)), create(DOCS))),
-            arguments("missed a database drop", holds(List.of("db", "gone"), docs("FLAT-IP", "texts"), more()), List.of(new CatalogRepair.DropDatabase("gone", 10))),
-            arguments("missed an index change", holds(List.of("db"), docs("HNSW-L2", "texts"), more()), List.of(new CatalogRepair.SetIndex(image(DOCS)))),
-            arguments("missed an index removal", holds(List.of("db"), docs("FLAT-IP", "texts"), info(2, "more", "HNSW-L2", null)),
+            arguments("missed a database drop", catalog(List.of("db", "gone"), docs("FLAT-IP", "texts"), more()), List.of(new CatalogRepair.DropDatabase("gone", 10))),
+            arguments("missed an index change", catalog(List.of("db"), docs("HNSW-L2", "texts"), more()), List.of(new CatalogRepair.SetIndex(image(DOCS)))),
+            arguments("missed an index removal", catalog(List.of("db"), docs("FLAT-IP", "texts"), info(2, "more", "HNSW-L2", null)),
                     List.of(new CatalogRepair.SetIndex(image(MORE)))),
-            arguments("missed a description change", holds(List.of("db"), docs("FLAT-IP", "old texts"), more()),
+            arguments("missed a description change", catalog(List.of("db"), docs("FLAT-IP", "old texts"), more()),
                     List.of(new CatalogRepair.SetDescription(image(DOCS), "texts"))));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void finds(String when, Holdings there, List<CatalogRepair> repairs) {
-        assertThat(CatalogDiff.between(IMAGE, SG0, there)).isEqualTo(new Comparison.Differs(repairs));
+    void computesRepairs(String when, GroupCatalog actual, List<CatalogRepair> repairs) {
+        assertThat(CatalogDiff.between(IMAGE, SG0, actual)).isEqualTo(new Comparison.Differs(repairs));
     }
 
     @Test
     void comparesTheParametersOfAnIndexToo() {
         var hnsw = IndexMode.parse("HNSW-L2").orElseThrow();
-        ClusterImage image = after(IMAGE, new Command.SetIndex(new CollectionId(1), hnsw, "{\"m\":32,\"ef_search\":50}"));
+        ClusterImage image = apply(IMAGE, new Command.SetIndex(new CollectionId(1), hnsw, "{\"m\":32,\"ef_search\":50}"));
         CatalogRepair repair = new CatalogRepair.SetIndex(Objects.requireNonNull(image.collection(DOCS)));
-        List<CollectionInfo> there = List.of(docs("HNSW-L2", "texts"), more());
+        List<CollectionInfo> actual = List.of(docs("HNSW-L2", "texts"), more());
 
         var same = Map.of(new CollectionId(1), IndexParameters.of(hnsw, Map.of("ef_search", 50, "m", 32)));
-        assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, same))).isEqualTo(new Comparison.Differs(List.of()));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, same))).isEqualTo(new Comparison.Differs(List.of()));
         var other = Map.of(new CollectionId(1), IndexParameters.of(hnsw, Map.of("ef_search", 50, "m", 16)));
-        assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, other))).isEqualTo(new Comparison.Differs(List.of(repair)));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, other))).isEqualTo(new Comparison.Differs(List.of(repair)));
         var none = Map.of(new CollectionId(1), IndexParameters.NONE);
-        assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, none))).isEqualTo(new Comparison.Differs(List.of(repair)));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, none))).isEqualTo(new Comparison.Differs(List.of(repair)));
         // If missing parameters counted as a difference, a node that does not report them would be repaired forever.
-        assertThat(CatalogDiff.between(image, SG0, new Holdings(List.of("db"), there, Map.of()))).isEqualTo(new Comparison.Differs(List.of()));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, Map.of()))).isEqualTo(new Comparison.Differs(List.of()));
     }
 
     /** After a metadata restore, treating unknown collections as dropped would delete acknowledged rows. */
     @Test
-    void changesNothingWhereTheMetadataIsOlder() {
-        Holdings there = holds(List.of("db", "later"), info(12, "newest", null, null), docs("FLAT-IP", "texts"), info(7, "old", null, null), info(10, "newer", null, null));
+    void changesNothingIfTheMetadataIsOlder() {
+        GroupCatalog actual = catalog(List.of("db", "later"), info(12, "newest", null, null), docs("FLAT-IP", "texts"), info(7, "old", null, null), info(10, "newer", null, null));
 
-        assertThat(CatalogDiff.between(IMAGE, SG0, there))
+        assertThat(CatalogDiff.between(IMAGE, SG0, actual))
                 .isEqualTo(new Comparison.MetadataIsOlder(List.of(new CollectionId(10), new CollectionId(12))));
     }
 
-    private static Holdings holds(List<String> databases, CollectionInfo... collections) {
-        return new Holdings(databases, List.of(collections), Map.of());
+    private static GroupCatalog catalog(List<String> databases, CollectionInfo... collections) {
+        return new GroupCatalog(databases, List.of(collections), Map.of());
     }
 
     private static CollectionInfo docs(String mode, String description) {
@@ -113,24 +113,24 @@ class CatalogDiffTest {
         return Objects.requireNonNull(IMAGE.collection(name));
     }
 
-    private static ClusterImage declared() {
+    private static ClusterImage buildImage() {
         ClusterImage image = ClusterImage.initial("c", 4, Durability.DEFAULT, List.of(
                 new ShardGroupImage(SG0, new MemberImage("http://a:1", null), new Epoch(1), 1, List.of())));
         for (Command command : List.of(
                 new Command.CreateDatabase("db"),
                 new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, "texts"), IndexMode.DEFAULT),
                 new Command.DeclareCollection(MORE, new CollectionSpec(4, ElementType.FLOAT32, null), null))) {
-            image = after(image, command);
+            image = apply(image, command);
         }
         var gone = new CollectionName("db", "gone");
         while (image.nextCollectionId() < 10) {
-            image = after(image, new Command.DeclareCollection(gone, new CollectionSpec(4, ElementType.FLOAT32, null), null));
-            image = after(image, new Command.DropCollection(gone));
+            image = apply(image, new Command.DeclareCollection(gone, new CollectionSpec(4, ElementType.FLOAT32, null), null));
+            image = apply(image, new Command.DropCollection(gone));
         }
         return image;
     }
 
-    private static ClusterImage after(ClusterImage image, Command command) {
+    private static ClusterImage apply(ClusterImage image, Command command) {
         for (MetadataRecord record : ((Decision.Accepted) Decision.decide(image, command)).records()) image = image.apply(record);
         return image;
     }

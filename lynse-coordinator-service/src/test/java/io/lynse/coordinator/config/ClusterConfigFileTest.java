@@ -29,7 +29,7 @@ class ClusterConfigFileTest {
     private static final Path FILE = Path.of("cluster.json");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<String> warnings = new ArrayList<>();
 
@@ -111,7 +111,7 @@ class ClusterConfigFileTest {
     }
 
     @Test
-    void everyReplicaStartsStaleBecauseItHoldsNothing() {
+    void everyReplicaStartsStale() {
         var image = parse("""
                 {"shard_groups": [{"primary": "http://127.0.0.1:1", "primary_epoch": 3, "replicas": [{"uri": "http://127.0.0.1:2", "state": "active"}]}]}""")
                 .firstImage("c");
@@ -150,7 +150,7 @@ class ClusterConfigFileTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("WRONG")
-    void refusesWithTheFileTheKeyAndTheExpectedForm(String text, String message) {
+    void errorNamesFileKeyAndExpectedFormat(String text, String message) {
         assertThatThrownBy(() -> parse(text)).isInstanceOf(ConfigException.class).hasMessageStartingWith("cluster config cluster.json").hasMessageContaining(message);
     }
 
@@ -176,7 +176,7 @@ class ClusterConfigFileTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("WRONG_KEYS")
-    void refusesAWrongValue(String key, String message) {
+    void rejectsInvalidValue(String key, String message) {
         assertThatThrownBy(() -> withKey(key)).isInstanceOf(ConfigException.class).hasMessageContaining(message);
     }
 
@@ -190,7 +190,7 @@ class ClusterConfigFileTest {
     }
 
     @Test
-    void anEmptyFileIsNoConfig() {
+    void rejectsAnEmptyFile() {
         assertThatThrownBy(() -> parse("")).isInstanceOf(ConfigException.class).hasMessageStartingWith("cluster config cluster.json");
     }
 
@@ -217,7 +217,7 @@ class ClusterConfigFileTest {
                             {"primary": "http://c:1", "replicas": [],
                              "replicas": [{"uri": "http://d:1", "stat": "stale"}]}]}
                 """, StandardCharsets.UTF_8);
-        String prefix = "cluster config " + folder.resolve(FILE) + ": ";
+        String prefix = "cluster config " + directory.resolve(FILE) + ": ";
         assertThat(warnings).containsExactly(
                 prefix + "unknown key 'bucketCount' is ignored (did you mean 'bucket_count'?)",
                 prefix + "unknown key 'replicas' is ignored (it belongs in a shard group)",
@@ -251,7 +251,7 @@ class ClusterConfigFileTest {
     }
 
     private ClusterConfig read(String text, Charset charset) throws IOException {
-        return ClusterConfigFile.read(Files.writeString(folder.resolve(FILE), text, charset), warnings::add);
+        return ClusterConfigFile.read(Files.writeString(directory.resolve(FILE), text, charset), warnings::add);
     }
 
     private static ClusterConfig withKey(String key) {

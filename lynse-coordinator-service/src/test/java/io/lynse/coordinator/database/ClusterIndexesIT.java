@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.coordinator.shardclient.FakeShard.Mood;
+import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -15,7 +15,7 @@ import io.lynse.model.IndexMode;
 import io.lynse.model.IndexParameter;
 import io.lynse.model.IndexParameters;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import java.time.Duration;
 import java.util.List;
@@ -25,46 +25,46 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests indexes across shard groups: the mode is recorded immediately, and the index is built in the background. */
-class ClusterIndexesIT extends DocsOverTwoGroups {
+class ClusterIndexesIT extends TwoGroupTestBase {
 
     @Test
-    void anApproximateIndexNeedsARowSomewhereAndReachesEmptyGroupsToo() {
-        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, soon()))
+    void approximateIndexRequiresARowInAnyGroup() {
+        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()))
                 .isInstanceOf(LynseException.class).hasMessage("Empty database");
         add(Ids.of(1), vectors(1));
-        cluster.backend.maintenance().setIndex(DOCS, HNSW, new IndexParameters(Map.of(IndexParameter.M, 16)), soon());
+        cluster.backend.maintenance().setIndex(DOCS, HNSW, new IndexParameters(Map.of(IndexParameter.M, 16)), deadline());
         assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);
-        cluster.backend.maintenance().setIndex(DOCS, null, IndexParameters.NONE, soon());
+        cluster.backend.maintenance().setIndex(DOCS, null, IndexParameters.NONE, deadline());
         assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isNull();
     }
 
     @Test
-    void anIndexIsBuiltWhenEveryPrimaryHasBuiltIt() throws Exception {
+    void setIndexWaitsForEveryPrimary() throws Exception {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building");
-        var asked = CompletableFuture.runAsync(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, soon()));
-        await().until(() -> cluster.b.indexQuestions() > 1);
-        assertThat(asked).isNotDone();
+        var request = CompletableFuture.runAsync(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()));
+        await().until(() -> cluster.b.indexRequestCount() > 1);
+        assertThat(request).isNotDone();
         cluster.b.index(false, false, "ready");
-        asked.get(1, TimeUnit.MINUTES);
+        request.get(1, TimeUnit.MINUTES);
     }
 
     /** Distances from one group cannot be merged with inner products from another. */
     @Test
-    void aGroupThatHasNotHeardOfAnotherMetricScoresByItAllTheSame() {
+    void groupThatMissedAMetricChangeStillScoresWithTheNewMetric() {
         add(Ids.range(0, 20), vectors(20));
-        cluster.b.feel(Mood.HAS_NO_ROOM);
+        cluster.b.injectFault(Fault.OVERLOADED);
         assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, IndexMode.parse("FLAT-L2").orElseThrow(), IndexParameters.NONE, FakeCluster.expiringDeadline()))
                 .hasMessageContaining("no room").hasMessageContaining("the change is committed to the metadata");
 
         var nearest = new Query(new float[] {1, 0}, new Query.Options(5, false, 0));
-        Hits hits = cluster.backend.search().search(DOCS, nearest, RequestMemory.unbounded(), Reading.usual(), soon()).hits();
+        Hits hits = cluster.backend.search().search(DOCS, nearest, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).hits();
         assertThat(hits.ids()).isEqualTo(Ids.of(List.of(RowId.of(0), RowId.of(1), RowId.of(2), RowId.of(3), RowId.of(4))));
         assertThat(hits.scores()).containsExactly(0, 1, 4, 9, 16);
     }
 
     @Test
-    void anIndexThatIsNotBuiltByTheDeadlineIsRecordedAndSaysThatTheBuildGoesOn() {
+    void indexBuildContinuesAfterTheDeadline() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.index(true, false, "building, 20 rows are scanned until it is done");
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, Deadline.after(Duration.ofMillis(1500))))
@@ -77,7 +77,7 @@ class ClusterIndexesIT extends DocsOverTwoGroups {
     void anIndexThatAPrimaryCannotBuildIsAConflictThatNamesTheReason() {
         add(Ids.range(0, 20), vectors(20));
         cluster.a.index(false, true, "exact: the heap is too small");
-        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, soon()))
+        assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.NONE, deadline()))
                 .hasMessageContaining("the heap is too small")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Conflict.class);
     }

@@ -2,26 +2,26 @@ package io.lynse.coordinator.database;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.coordinator.collection.Catalog;
+import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.collection.Reconciler;
-import io.lynse.coordinator.failover.Promotions;
+import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.Switchover;
-import io.lynse.coordinator.health.Alarms;
+import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
-import io.lynse.coordinator.health.GroupWatch;
-import io.lynse.coordinator.health.HeardPeers;
-import io.lynse.coordinator.health.Heartbeat;
-import io.lynse.coordinator.health.KeeperMeans;
+import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.health.RecordingPeers;
+import io.lynse.coordinator.health.MonitorScheduler;
+import io.lynse.coordinator.health.MonitorContext;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.lease.FixedLeadership;
-import io.lynse.coordinator.lease.LedCommands;
-import io.lynse.coordinator.metadata.MemoryAuthority;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.coordinator.routing.Patience;
+import io.lynse.coordinator.routing.RetryTimeouts;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.FakeShard;
@@ -52,7 +52,7 @@ final class FakeCluster implements AutoCloseable {
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(6); // longer than any expected JVM pause
+    private static final Duration TIMEOUT = Duration.ofSeconds(6); // longer than any expected JVM pause
 
     // In-process server names are global to the JVM, so each cluster needs its own.
     private static int clusters;
@@ -63,17 +63,17 @@ final class FakeCluster implements AutoCloseable {
 
     final FakeShard a;
     final FakeShard b;
-    final MemoryAuthority authority;
+    final InMemoryAuthority authority;
     final ClusterHealth health = new ClusterHealth();
-    final Alarms alarms;
+    final PendingAlarms alarms;
     final FixedLeadership leadership = FixedLeadership.alone();
-    final HeardPeers peers = new HeardPeers();
+    final RecordingPeers peers = new RecordingPeers();
     final Backend backend;
-    private final ShardClients shards = ShardClients.over(FakeShard::channel);
+    private final ShardClients shards = ShardClients.overChannels(FakeShard::channel);
     private final HybridClock clock = new HybridClock(System::currentTimeMillis);
     final GroupCalls groups;
-    final Promotions promotions = new Promotions();
-    private final Heartbeat heartbeat;
+    final PromotionStats promotions = new PromotionStats();
+    private final MonitorScheduler monitors;
 
     FakeCluster() {
         int port = 20_000 + 2 * clusters++;
@@ -81,12 +81,12 @@ final class FakeCluster implements AutoCloseable {
         String uriB = "http://127.0.0.1:" + (port + 1);
         a = new FakeShard(uriA, "node-a" + port);
         b = new FakeShard(uriB, "node-b" + port);
-        authority = new MemoryAuthority(ClusterImage.initial("cluster-" + port, 64, Durability.DEFAULT, List.of(group(SG0, uriA), group(SG1, uriB))));
-        alarms = new Alarms(health);
+        authority = new InMemoryAuthority(ClusterImage.initial("cluster-" + port, 64, Durability.DEFAULT, List.of(group(SG0, uriA), group(SG1, uriB))));
+        alarms = new PendingAlarms(health);
         groups = calls(authority);
-        heartbeat = new Heartbeat(
-                new KeeperMeans(authority, leadership, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, "http://coordinator:7637"), promotions, health, clock, alarms, "http://coordinator:7637", Duration.ofMillis(600)),
-                NodeBreaker.registry(3), new Reconciler(authority, leadership, groups, alarms), new GroupWatch.Settings(Duration.ofMillis(200), true));
+        monitors = new MonitorScheduler(
+                new MonitorContext(authority, leadership, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, "http://coordinator:7637"), promotions, health, clock, alarms, "http://coordinator:7637", Duration.ofMillis(600)),
+                NodeBreaker.registry(3), new Reconciler(authority, leadership, groups, alarms), new GroupMonitorCore.Settings(Duration.ofMillis(200), true));
         backend = backend(authority, groups);
     }
 
@@ -98,39 +98,39 @@ final class FakeCluster implements AutoCloseable {
     /**
      * Builds the service of a coordinator.
      *
-     * @param known that coordinator's view of the metadata
-     * @param own that coordinator's calls to shard groups
+     * @param metadata that coordinator's view of the metadata
+     * @param groupCalls that coordinator's calls to shard groups
      */
-    Backend backend(MetadataAuthority known, GroupCalls own) {
-        var catalog = new Catalog(known);
+    Backend backend(MetadataAuthority metadata, GroupCalls groupCalls) {
+        var catalog = new CatalogLookup(metadata);
         return ClusterBackend.create(
-                known,
+                metadata,
                 catalog,
-                new CollectionService(known, new LedCommands(known, leadership), catalog, own, alarms, health::olderMetadata, FakeCluster::writeId),
-                new WriteService(known, own, clock, FakeCluster::writeId),
-                new SearchService(own),
-                new ReadService(own));
+                new CollectionService(metadata, new LeaderCommands(metadata, leadership), catalog, groupCalls, alarms, health::outdatedMetadataReason, FakeCluster::writeId),
+                new WriteService(metadata, groupCalls, clock, FakeCluster::writeId),
+                new SearchService(groupCalls),
+                new ReadService(groupCalls));
     }
 
-    GroupCalls calls(MetadataAuthority known) {
-        return new GroupCalls(known, shards, alarms, new Patience(Duration.ofMillis(600), PATIENCE, PATIENCE, PATIENCE));
+    GroupCalls calls(MetadataAuthority metadata) {
+        return new GroupCalls(metadata, shards, alarms, new RetryTimeouts(Duration.ofMillis(600), TIMEOUT, TIMEOUT, TIMEOUT));
     }
 
     /** Starts probing the nodes, whether or not this coordinator is the leader. */
-    FakeCluster watched() {
-        heartbeat.start();
+    FakeCluster startMonitoring() {
+        monitors.start();
         return this;
     }
 
-    FakeCluster started() {
-        watched();
-        awaitLeading(SG0);
-        awaitLeading(SG1);
+    FakeCluster startAndAwaitPrimaries() {
+        startMonitoring();
+        awaitPrimary(SG0);
+        awaitPrimary(SG1);
         return this;
     }
 
-    void awaitLeading(ShardGroupId group) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> health.group(group).filter(GroupStatus::leads).isPresent());
+    void awaitPrimary(ShardGroupId group) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> health.group(group).filter(GroupStatus::hasPrimary).isPresent());
     }
 
     Epoch epoch(ShardGroupId group) {
@@ -152,7 +152,7 @@ final class FakeCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        heartbeat.close();
+        monitors.close();
         groups.close();
         shards.close();
         a.close();

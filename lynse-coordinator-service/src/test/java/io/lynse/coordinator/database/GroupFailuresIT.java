@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.shardclient.FakeShard;
-import io.lynse.coordinator.shardclient.FakeShard.Mood;
+import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -22,7 +22,7 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Ids;
 import io.lynse.model.IndexParameters;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
@@ -37,10 +37,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a client sees when one shard group rejects a request, drops a connection, is down or has lost a collection, and how the group is reconciled. */
-class GroupFailuresIT extends DocsOverTwoGroups {
+class GroupFailuresIT extends TwoGroupTestBase {
 
     @Test
-    void anAddThatOneGroupRefusesTellsWhichRowsAreIn() {
+    void partialWriteListsTheWrittenRows() {
         add(Ids.of(5), vectors(1));
         assertThatThrownBy(() -> add(Ids.range(0, 20), vectors(20))).isInstanceOf(LynseException.class)
                 .extracting(failed -> ((LynseException) failed).error()).asInstanceOf(type(LynseError.PartialWrite.class))
@@ -49,135 +49,135 @@ class GroupFailuresIT extends DocsOverTwoGroups {
                     assertThat(partial.unknown()).isEmpty();
                     assertThat(partial.written().size() + partial.refused().size()).isEqualTo(20);
                     assertThat(partial.reason()).contains("external id 5 already exists");
-                    assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(partial.written().size() + 1L);
+                    assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(partial.written().size() + 1L);
                 });
     }
 
     @Test
-    void anAddOfOneExistingRowIsTheGroupsOwnRefusal() {
+    void singleRowRejectionIsReturnedUnchanged() {
         add(Ids.of(5), vectors(1));
-        assertRefused("external id 5 already exists", () -> add(Ids.of(5), vectors(1)));
+        assertRejected("external id 5 already exists", () -> add(Ids.of(5), vectors(1)));
     }
 
     @Test
-    void aRestartedPrimaryIsPromotedAnewAndTheWriteWaitsForIt() {
+    void writeWaitsForRestartedPrimaryToGetANewEpoch() {
         Epoch before = cluster.epoch(SG0);
         cluster.a.restart();
         add(Ids.range(0, 20), vectors(20));
         assertThat(cluster.epoch(SG0)).isGreaterThan(before);
         assertThat(cluster.promotions.count(SG0, PromotionCause.RESTARTED)).isOne();
         assertThat(cluster.epoch(SG1)).isEqualTo(new Epoch(1));
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
     }
 
     /** Only that node has the row, so the read must be retried there before its 20 s deadline. */
     @Test
-    void anAnswerThatIsLostIsAskedForAgain() {
+    void retriesAReadWhoseResponseIsLost() {
         add(Ids.of(5), vectors(1));
         for (FakeShard node : List.of(cluster.a, cluster.b)) {
-            node.sendRows((_, _) -> node.sendRows(FakeShard::whole));
+            node.setRowsSender((_, _) -> node.setRowsSender(FakeShard::sendInOneChunk));
         }
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(5)), true, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isOne();
+        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(5)), true, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).size()).isOne();
     }
 
     @Test
     void aRetriedPartCarriesTheSameWriteId() {
-        cluster.a.feel(Mood.REFUSES_BEFORE);
+        cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
         var writer = Thread.ofVirtual().start(() -> add(Ids.range(0, 20), vectors(20)));
         await().until(() -> cluster.b.writeIds().size() == 1);
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         await().until(() -> !writer.isAlive());
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).hasSize(1);
         assertThat(cluster.a.writeIds().getFirst()).hasSize(16).isNotEqualTo(cluster.b.writeIds().getFirst());
     }
 
     @Test
-    void aLargeBatchIsSentFromWhereItLiesAndAgainAfterARefusal() {
+    void largeBatchIsSentAndRetriedWithoutCopying() {
         var heap = new MemoryBudget("on the heap", 1 << 20);
         var offHeap = new MemoryBudget("outside the heap", 16 << 20);
         int rows = 4_000;
         int dimension = 500; // 8 MB
-        cluster.a.feel(Mood.REFUSES_BEFORE);
+        cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
         Thread writer;
         try (var memory = new RequestMemory(heap, offHeap)) {
             ByteBuffer body = memory.allocate((long) rows * dimension * Float.BYTES);
             for (int i = 0; i < rows * dimension; i++) body.putFloat(i);
             var vectors = new Vectors(rows, dimension, ElementType.FLOAT32, body.flip());
             writer = Thread.ofVirtual().start(() -> cluster.backend.writes().write(
-                    DOCS, new RowBatch(WriteKind.ADD, vectors, Ids.range(0, rows), FieldBlock.NONE), null, memory, soon()));
+                    DOCS, new RowBatch(WriteKind.ADD, vectors, Ids.range(0, rows), FieldBlock.NONE), null, memory, deadline()));
             await().until(() -> cluster.b.writeIds().size() == 1);
         } // the request's memory is closed while one part is still being retried
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         await().until(() -> !writer.isAlive());
-        assertThat(offHeap.taken() + heap.taken()).isZero();
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(rows);
+        assertThat(offHeap.usedBytes() + heap.usedBytes()).isZero();
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(rows);
         for (int row : new int[] {0, 1, 2, 1_000, rows - 1}) {
-            Rows read = cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(row)), true, false, RequestMemory.unbounded(), Reading.usual(), soon());
+            Rows read = cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(row)), true, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
             assertThat(read.vectors().row(0)).startsWith(row * dimension, row * dimension + 1).endsWith(row * dimension + dimension - 1);
         }
     }
 
     @Test
-    void aGroupWithoutRoomIsAskedUntilItHasSome() {
-        cluster.a.feel(Mood.HAS_NO_ROOM);
+    void retriesWhileAGroupIsOverloaded() {
+        cluster.a.injectFault(Fault.OVERLOADED);
         var writer = Thread.ofVirtual().start(() -> add(Ids.range(0, 20), vectors(20)));
         await().until(() -> cluster.b.writeIds().size() == 1);
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         await().until(() -> !writer.isAlive());
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
 
-        cluster.a.feel(Mood.HAS_NO_ROOM);
-        cluster.b.feel(Mood.HAS_NO_ROOM);
+        cluster.a.injectFault(Fault.OVERLOADED);
+        cluster.b.injectFault(Fault.OVERLOADED);
         assertThatThrownBy(() -> add(Ids.range(20, 20), vectors(20))).extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Overloaded.class);
     }
 
     /** A group does not cache the result of a part whose collection it lacked. */
     @Test
-    void aPartRefusedForACollectionThatComesLaterIsSentAgainAsItIs() {
-        cluster.a.forgetCollections();
+    void resendsAPartAfterItsCollectionIsCreated() {
+        cluster.a.clearCollections();
         add(Ids.range(0, 20), vectors(20));
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).hasSizeGreaterThan(1).containsOnly(cluster.a.writeIds().getFirst());
         assertThat(cluster.b.writeIds()).hasSize(1);
     }
 
     @Test
-    void aWriteWhoseConnectionBrokeIsSentAgainUnderItsIdAndAnsweredByWhatItCameToFirst() {
-        cluster.a.feel(Mood.BREAKS_AFTER);
+    void retryAfterABrokenConnectionReturnsTheCachedResult() {
+        cluster.a.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
         var writer = Thread.ofVirtual().start(() -> add(Ids.range(0, 20), vectors(20)));
         await().until(() -> cluster.a.writeIds().size() == 1);
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         await().until(() -> !writer.isAlive());
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).as("applied once").hasSize(1);
     }
 
     /** Adds an existing id. The first response is lost, and the retry returns the same rejection. */
     @Test
-    void aRefusalOfARepeatIsTheFirstOnesOwn() {
+    void retryReturnsTheOriginalRejection() {
         var group = cluster.a;
         int id = 0;
         while (group.writeIds().isEmpty()) add(Ids.of(id++), vectors(1));
-        int there = id - 1;
-        group.feel(Mood.BREAKS_AFTER);
-        var refused = new CompletableFuture<String>();
+        int existingId = id - 1;
+        group.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
+        var errorMessage = new CompletableFuture<String>();
         Thread.ofVirtual().start(() -> {
             try {
-                add(Ids.of(there), vectors(1));
-                refused.complete("the write was accepted");
+                add(Ids.of(existingId), vectors(1));
+                errorMessage.complete("the write was accepted");
             } catch (LynseException failed) {
-                refused.complete(failed.error().message());
+                errorMessage.complete(failed.error().message());
             }
         });
         await().until(() -> group.writeIds().size() == 2);
-        group.feel(Mood.NORMAL);
-        assertThat(refused.join()).contains("external id " + there + " already exists");
+        group.injectFault(Fault.NONE);
+        assertThat(errorMessage.join()).contains("external id " + existingId + " already exists");
     }
 
     @Test
     void aWriteThatIsNeverConfirmedIsUnknownAtItsDeadline() {
-        cluster.a.feel(Mood.BREAKS_AFTER);
+        cluster.a.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
         assertThatThrownBy(() -> cluster.backend.writes().write(
                         DOCS, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class)
@@ -190,26 +190,26 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     }
 
     @Test
-    void aGroupThatStaysAwayFailsASearchByName() {
+    void searchErrorNamesTheUnavailableGroup() {
         add(Ids.range(0, 20), vectors(20));
         cluster.b.stop();
-        assertThatThrownBy(() -> cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()))
+        assertThatThrownBy(() -> cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), ReadContext.defaults(), deadline()))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("shard group sg1")
                 .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Unavailable.class);
         await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse(null) == NodeState.UNHEALTHY);
         await().untilAsserted(() -> assertThat(cluster.health.group(SG1)).hasValueSatisfying(status -> assertThat(status.reason()).contains("waiting for").contains("unhealthy")));
         cluster.b.start();
-        cluster.awaitLeading(SG1);
-        assertThat(cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().size()).isEqualTo(5);
+        cluster.awaitPrimary(SG1);
+        assertThat(cluster.backend.search().search(DOCS, new Query(new float[] {1, 1}, new Query.Options(5, false, 0)), RequestMemory.unbounded(), ReadContext.defaults(), deadline()).hits().size()).isEqualTo(5);
     }
 
     @Test
-    void aWipedPrimaryIsNotPromotedAndSaysWhomTheGroupWaitsFor() {
+    void wipedPrimaryIsNotPromotedAndStatusNamesTheExpectedNode() {
         Epoch before = cluster.epoch(SG1);
         cluster.b.wipe("replacement-node");
         await().until(() -> cluster.health.node(cluster.authority.image().group(SG1).primary().uri()).map(NodeStatus::state).orElse(null) == NodeState.OTHER_NODE);
-        await().until(() -> cluster.health.group(SG1).filter(status -> !status.leads()).isPresent());
+        await().until(() -> cluster.health.group(SG1).filter(status -> !status.hasPrimary()).isPresent());
         assertThat(cluster.epoch(SG1)).isEqualTo(before);
         assertThat(cluster.health.group(SG1)).hasValueSatisfying(status ->
                 assertThat(status.reason()).contains("waiting for node node-b").contains("replacement-node").contains("wiped or swapped"));
@@ -217,43 +217,43 @@ class GroupFailuresIT extends DocsOverTwoGroups {
     }
 
     @Test
-    void aGroupThatWasAwayCatchesUpOnWhatWasDeclaredAndDropped() {
+    void returningGroupAppliesMissedCreatesAndDrops() {
         var later = new CollectionName("db", "later");
         cluster.a.stop();
-        assertThatThrownBy(() -> cluster.backend.catalog().openCollection(later, UNFIXED, false, FakeCluster.expiringDeadline()))
-                .isInstanceOfSatisfying(LynseException.class, told -> assertThat(told.error()).as("the collection exists, so the error must not be a rejection").isInstanceOf(LynseError.OutcomeUnknown.class))
+        assertThatThrownBy(() -> cluster.backend.catalog().openCollection(later, UNSET_DIMENSION, false, FakeCluster.expiringDeadline()))
+                .isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).as("the collection exists, so the error must not be a rejection").isInstanceOf(LynseError.OutcomeUnknown.class))
                 .hasMessageContaining("shard group sg0");
         assertThat(cluster.backend.catalog().collectionExists(later)).isTrue();
         cluster.backend.catalog().dropCollection(DOCS, FakeCluster.expiringDeadline());
         cluster.a.start();
         await().untilAsserted(() -> assertThat(cluster.a.names()).containsExactly("db/later"));
-        cluster.backend.writes().write(later, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), soon());
+        cluster.backend.writes().write(later, batch(Ids.range(0, 20), vectors(20)), null, RequestMemory.unbounded(), deadline());
     }
 
     @Test
-    void aGroupThatCouldNotBeToldCatchesUpOnTheParametersOfTheSameIndex() {
+    void returningGroupAppliesMissedIndexParameters() {
         add(Ids.range(0, 20), vectors(20));
-        cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 16)), soon());
-        cluster.a.feel(Mood.REFUSES_BEFORE);
+        cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 16)), deadline());
+        cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
         assertThatThrownBy(() -> cluster.backend.maintenance().setIndex(DOCS, HNSW, IndexParameters.of(HNSW, Map.of("m", 32)), FakeCluster.expiringDeadline()))
                 .isInstanceOf(LynseException.class).hasMessageContaining("shard group sg0");
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         await().untilAsserted(() -> assertThat(cluster.a.indexParameters(cluster.id(DOCS)).getM()).isEqualTo(32));
     }
 
     @Test
     void aPrimaryThatLostACollectionGetsItBackWhileTheWriteWaits() {
-        cluster.b.forgetCollections();
+        cluster.b.clearCollections();
         add(Ids.range(0, 20), vectors(20));
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows()).isEqualTo(20);
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
     }
 
     @Test
-    void aGroupThatRefusesOneRepairForGoodGetsTheOthers() {
+    void permanentlyRejectedRepairDoesNotBlockTheOthers() {
         var bad = new CollectionName("db", "bad");
-        cluster.b.refuses(bad);
-        assertRefused("told to refuse", () -> cluster.backend.catalog().openCollection(bad, UNFIXED, false, soon()));
-        cluster.b.forgetCollections();
+        cluster.b.rejectCreationOf(bad);
+        assertRejected("told to refuse", () -> cluster.backend.catalog().openCollection(bad, UNSET_DIMENSION, false, deadline()));
+        cluster.b.clearCollections();
         add(Ids.range(0, 20), vectors(20));
         assertThat(cluster.b.names()).containsExactly("db/docs");
     }

@@ -3,7 +3,7 @@ package io.lynse.coordinator.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.coordinator.shardclient.FakeShard.Mood;
+import io.lynse.coordinator.shardclient.FakeShard.Fault;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -15,7 +15,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests writes with an idempotency key through a coordinator with two shard groups. */
-class KeyedWritesIT extends DocsOverTwoGroups {
+class KeyedWritesIT extends TwoGroupTestBase {
 
     private static final Ids TWENTY = Ids.range(0, 20);
 
     @Test
-    void aRepeatIsAnsweredWithTheFirstIdsAndWritesNothing() {
+    void retryReturnsTheOriginalIdsAndWritesNothing() {
         assertThat(write(TWENTY, key("named"))).isEqualTo(TWENTY);
         Ids generated = generate(30, key("generated"));
         assertThat(generate(5, null).toList()).doesNotContainAnyElementsOf(generated.toList());
@@ -56,13 +56,13 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     @Test
-    void duplicatesAtTheSameTimeAreOneWrite() throws Exception {
+    void concurrentDuplicatesAreAppliedOnce() throws Exception {
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int round = 0; round < 10; round++) {
                 IdempotencyKey key = key("round " + round);
                 Callable<Ids> client = () -> generate(10, key);
-                var answers = clients.invokeAll(Collections.nCopies(6, client));
-                assertThat(answers).extracting(Future::resultNow).containsOnly(answers.getFirst().resultNow());
+                var results = clients.invokeAll(Collections.nCopies(6, client));
+                assertThat(results).extracting(Future::resultNow).containsOnly(results.getFirst().resultNow());
             }
         }
         assertThat(rows()).isEqualTo(100);
@@ -70,7 +70,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
 
     /** Holds regardless of which groups receive the two requests and which group stores the key. */
     @Test
-    void anotherRequestUnderTheKeyIsRefusedBeforeARowOfItIsWritten() {
+    void rejectsAReusedKeyBeforeWritingAnyRow() {
         long inSg0 = idIn(FakeCluster.SG0);
         long inSg1 = idIn(FakeCluster.SG1);
         for (int i = 0; i < 8; i++) {
@@ -81,53 +81,53 @@ class KeyedWritesIT extends DocsOverTwoGroups {
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(inSg0, inSg1), WriteKind.UPSERT, key));
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(inSg0), WriteKind.ADD, key));
             assertError(new LynseError.KeyReused(), () -> generate(20, key));
-            assertError(new LynseError.KeyReused(), () -> cluster.backend.writes().setDeleted(DOCS, Ids.of(inSg1), true, key, soon()));
+            assertError(new LynseError.KeyReused(), () -> cluster.backend.writes().setDeleted(DOCS, Ids.of(inSg1), true, key, deadline()));
             assertThat(entries()).isEqualTo(entries);
         }
         assertThat(rows()).isOne();
     }
 
     @Test
-    void aRepeatCompletesWhatOneGroupDidNotTake() {
-        cluster.b.feel(Mood.REFUSES_BEFORE);
+    void retryCompletesAPartialWrite() {
+        cluster.b.injectFault(Fault.REJECTS_BEFORE_WRITE);
         IdempotencyKey key = keyOf(FakeCluster.SG0);
         assertThatThrownBy(() -> write(TWENTY, key)).isInstanceOfSatisfying(LynseException.class, failed ->
                 assertThat(failed.error()).isInstanceOf(LynseError.PartialWrite.class));
         long before = rows();
         assertThat(before).isBetween(1L, 19L);
-        cluster.b.feel(Mood.NORMAL);
+        cluster.b.injectFault(Fault.NONE);
         assertThat(write(TWENTY, key)).isEqualTo(TWENTY);
         assertThat(rows()).isEqualTo(20);
         assertThat(cluster.a.writeIds()).hasSize(1);
     }
 
     @Test
-    void aRepeatTellsWhatBecameOfAWriteWhoseAnswerWasLost() {
-        cluster.a.feel(Mood.BREAKS_AFTER);
+    void retryResolvesAnUnknownOutcome() {
+        cluster.a.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
         IdempotencyKey key = keyOf(FakeCluster.SG1);
         assertThatThrownBy(() -> generate(20, key, FakeCluster.expiringDeadline())).isInstanceOfSatisfying(LynseException.class, failed ->
                 assertThat(failed.error()).isInstanceOfSatisfying(LynseError.PartialWrite.class, partial -> assertThat(partial.unknown()).isNotEmpty()));
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         Ids ids = generate(20, key);
         assertThat(rows()).isEqualTo(20);
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(ids), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isEqualTo(20);
+        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(ids), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).size()).isEqualTo(20);
     }
 
     @Test
-    void aClaimWhoseAnswerIsLostIsMadeAgain() {
-        cluster.a.feel(Mood.BREAKS_AFTER);
+    void keyClaimIsRepeatedIfItsResponseIsLost() {
+        cluster.a.injectFault(Fault.DISCONNECTS_AFTER_WRITE);
         Ids ids = Ids.of(idIn(FakeCluster.SG1));
         assertThatThrownBy(() -> cluster.backend.writes().write(
                         DOCS, batch(ids, WriteKind.ADD, 1), keyOf(FakeCluster.SG0), RequestMemory.unbounded(), FakeCluster.expiringDeadline()))
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
         assertThat(rows()).isZero();
-        cluster.a.feel(Mood.NORMAL);
+        cluster.a.injectFault(Fault.NONE);
         write(Ids.of(idIn(FakeCluster.SG1)), keyOf(FakeCluster.SG0));
         assertThat(rows()).isOne();
     }
 
     @Test
-    void rowsWhoseGeneratedIdWasTakenKeepTheirSecondOnesInARepeat() {
+    void retryKeepsTheReplacementIdsOfCollidingRows() {
         generate(1, null);
         write(Ids.of(LongStream.range(3, 9).toArray()), null);
         Ids ids = generate(40, key("k"));
@@ -140,17 +140,17 @@ class KeyedWritesIT extends DocsOverTwoGroups {
 
     /** Id collisions are found per group. The group that was unavailable rejects its part only on the retry. */
     @Test
-    void aRepeatFindsCollisionsThatTheFirstCouldNotSee() {
+    void retryResolvesCollisionsInAPreviouslyUnavailableGroup() {
         generate(1, null);
         Ids ahead = Ids.of(LongStream.range(3, 13).toArray());
         assertThat(ahead.toList()).extracting(this::groupOf).contains(FakeCluster.SG0, FakeCluster.SG1);
         write(ahead, null);
-        cluster.b.feel(Mood.REFUSES_BEFORE);
+        cluster.b.injectFault(Fault.REJECTS_BEFORE_WRITE);
         IdempotencyKey key = keyOf(FakeCluster.SG0);
         assertThatThrownBy(() -> generate(40, key)).isInstanceOfSatisfying(LynseException.class, failed ->
                 assertThat(failed.error()).isInstanceOf(LynseError.PartialWrite.class));
         assertThat(rows()).isGreaterThan(11);
-        cluster.b.feel(Mood.NORMAL);
+        cluster.b.injectFault(Fault.NONE);
         Ids ids = generate(40, key);
         assertThat(ids.toList()).doesNotHaveDuplicates().doesNotContainAnyElementsOf(ahead.toList());
         assertThat(rows()).isEqualTo(51);
@@ -162,7 +162,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     /** A group does not cache the result of a part whose collection it lacked, so the part can be resent unchanged. */
     @Test
     void aPartThatCameBeforeItsCollectionIsWrittenOnce() {
-        cluster.a.forgetCollections();
+        cluster.a.clearCollections();
         write(TWENTY, key("k"));
         assertThat(cluster.a.writeIds()).extracting(ByteBuffer::wrap).containsOnly(ByteBuffer.wrap(cluster.a.writeIds().getFirst()));
         int entries = entries();
@@ -174,45 +174,45 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     @Test
     void aLateDeleteDoesNotUndoARestore() {
         write(TWENTY, null);
-        cluster.backend.writes().setDeleted(DOCS, TWENTY, true, key("d"), soon());
-        cluster.backend.writes().setDeleted(DOCS, TWENTY, false, null, soon());
-        cluster.backend.writes().setDeleted(DOCS, TWENTY, true, key("d"), soon());
-        assertThat(cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).tombstones()).isZero();
+        cluster.backend.writes().setDeleted(DOCS, TWENTY, true, key("d"), deadline());
+        cluster.backend.writes().setDeleted(DOCS, TWENTY, false, null, deadline());
+        cluster.backend.writes().setDeleted(DOCS, TWENTY, true, key("d"), deadline());
+        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).tombstones()).isZero();
     }
 
     @Test
-    void aMistakeOfTheCallerTakesNoKey() {
+    void invalidRequestDoesNotConsumeTheKey() {
         write(Ids.of(1), null);
         var longer = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2, 3}), Ids.of(5), FieldBlock.NONE);
-        assertThatThrownBy(() -> cluster.backend.writes().write(DOCS, longer, key("k"), RequestMemory.unbounded(), soon())).hasMessageContaining("Dimension mismatch");
+        assertThatThrownBy(() -> cluster.backend.writes().write(DOCS, longer, key("k"), RequestMemory.unbounded(), deadline())).hasMessageContaining("Dimension mismatch");
         assertThatThrownBy(() -> write(Ids.of(5, 5), key("k"))).hasMessageContaining("duplicate external id 5");
         assertThat(write(Ids.of(5), key("k"))).isEqualTo(Ids.of(5));
     }
 
     /** Otherwise only that row's group would reject it, after the other groups had written their rows. */
     @Test
-    void aRowThatNoGroupCouldHoldIsRefusedBeforeAnyIsWritten() {
+    void rejectsAnInvalidRowBeforeWritingAny() {
         int entries = entries();
         var tooLong = Ids.of(List.of(RowId.of(1), RowId.of("x".repeat(RowId.TEXT_BYTES_MAX + 1)), RowId.of(3)));
         assertThatThrownBy(() -> write(tooLong, key("k"))).hasMessage("string IDs cannot exceed 32765 bytes");
         var halves = new CollectionName("db", "halves");
-        cluster.backend.catalog().openCollection(halves, new CollectionSpec(2, ElementType.FLOAT16, null), false, soon());
+        cluster.backend.catalog().openCollection(halves, new CollectionSpec(2, ElementType.FLOAT16, null), false, deadline());
         var tooLarge = new RowBatch(WriteKind.ADD, Vectors.of(new float[][] {{1, 1}, {1, 70_000}}), Ids.range(0, 2), FieldBlock.NONE);
-        assertThatThrownBy(() -> cluster.backend.writes().write(halves, tooLarge, key("k"), RequestMemory.unbounded(), soon()))
+        assertThatThrownBy(() -> cluster.backend.writes().write(halves, tooLarge, key("k"), RequestMemory.unbounded(), deadline()))
                 .hasMessage("the value 70000.0 of row 1 is out of range for float16");
         assertThat(entries()).isEqualTo(entries);
         assertThat(write(Ids.of(1), key("k"))).isEqualTo(Ids.of(1));
-        cluster.backend.writes().write(halves, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
+        cluster.backend.writes().write(halves, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), deadline());
     }
 
     @Test
     void collectionsHaveTheirOwnKeys() {
         var other = new CollectionName("db", "other");
-        cluster.backend.catalog().openCollection(other, UNFIXED, false, soon());
+        cluster.backend.catalog().openCollection(other, UNSET_DIMENSION, false, deadline());
         write(TWENTY, key("k"));
-        cluster.backend.writes().write(other, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), soon());
-        assertThat(cluster.backend.reads().stats(other, false, Reading.usual(), soon()).rows()).isOne();
-        cluster.backend.catalog().openCollection(DOCS, UNFIXED, true, soon());
+        cluster.backend.writes().write(other, batch(Ids.of(7), WriteKind.ADD, 1), key("k"), RequestMemory.unbounded(), deadline());
+        assertThat(cluster.backend.reads().stats(other, false, ReadContext.defaults(), deadline()).rows()).isOne();
+        cluster.backend.catalog().openCollection(DOCS, UNSET_DIMENSION, true, deadline());
         assertThat(write(Ids.of(3), key("k"))).isEqualTo(Ids.of(3));
         assertThat(rows()).isOne();
     }
@@ -222,7 +222,7 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     private long rows() {
-        return cluster.backend.reads().stats(DOCS, false, Reading.usual(), soon()).rows();
+        return cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows();
     }
 
     private Ids write(Ids ids, @Nullable IdempotencyKey key) {
@@ -230,11 +230,11 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     private Ids write(Ids ids, WriteKind kind, @Nullable IdempotencyKey key) {
-        return cluster.backend.writes().write(DOCS, batch(ids, kind, ids.size()), key, RequestMemory.unbounded(), soon());
+        return cluster.backend.writes().write(DOCS, batch(ids, kind, ids.size()), key, RequestMemory.unbounded(), deadline());
     }
 
     private Ids generate(int count, @Nullable IdempotencyKey key) {
-        return generate(count, key, soon());
+        return generate(count, key, deadline());
     }
 
     private Ids generate(int count, @Nullable IdempotencyKey key, Deadline deadline) {
@@ -265,6 +265,6 @@ class KeyedWritesIT extends DocsOverTwoGroups {
     }
 
     private static void assertError(LynseError error, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isEqualTo(error));
+        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isEqualTo(error));
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.collection.Reconciler;
-import io.lynse.coordinator.health.GroupWatch;
-import io.lynse.coordinator.health.HeardPeers;
-import io.lynse.coordinator.health.Peers;
+import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.health.RecordingPeers;
+import io.lynse.coordinator.health.CoordinatorPeers;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
@@ -32,33 +32,33 @@ class LeadershipIT {
     }
 
     @Test
-    void aStandbyDecidesNothingAndTellsTheLeaderWhomItMet() {
+    void standbyReportsNodesToTheLeaderAndProposesNothing() {
         cluster.leadership.set(null);
-        cluster.watched();
-        await().until(() -> cluster.peers.told().stream().filter(LeadershipIT::tellsOfANode).map(told -> told.message().group()).distinct().count() == 2);
-        assertThat(cluster.peers.told()).allMatch(told -> told.to().equals("leader"));
+        cluster.startMonitoring();
+        await().until(() -> cluster.peers.sent().stream().filter(LeadershipIT::isNodeReport).map(sent -> sent.message().group()).distinct().count() == 2);
+        assertThat(cluster.peers.sent()).allMatch(sent -> sent.to().equals("leader"));
         assertThat(cluster.authority.commands()).isEmpty();
     }
 
     @Test
-    void whoBeginsToLeadDoesWhatIsDue() {
+    void newLeaderPerformsPendingWork() {
         cluster.leadership.set(null);
-        cluster.watched();
+        cluster.startMonitoring();
         cluster.leadership.set(LeaseEpoch.NONE);
-        cluster.awaitLeading(FakeCluster.SG0);
-        cluster.awaitLeading(FakeCluster.SG1);
-        assertThat(cluster.authority.commands()).isNotEmpty().allMatch(Command.Led.class::isInstance);
+        cluster.awaitPrimary(FakeCluster.SG0);
+        cluster.awaitPrimary(FakeCluster.SG1);
+        assertThat(cluster.authority.commands()).isNotEmpty().allMatch(Command.UnderLease.class::isInstance);
     }
 
     /** Simulates a long pause between checking the lease and acting on it. */
     @Test
-    void anEarlierLeaderThatWakesUpChangesNothing() {
-        LeaseEpoch earlier = lead(LeaseEpoch.NONE);
-        lead(earlier);
+    void deposedLeaderCannotChangeTheMetadata() {
+        LeaseEpoch earlier = takeOverLease(LeaseEpoch.NONE);
+        takeOverLease(earlier);
         ClusterImage before = cluster.authority.image();
         cluster.leadership.set(earlier);
-        cluster.watched();
-        await().until(() -> cluster.authority.commands().stream().filter(command -> command instanceof Command.Led led && led.lease().equals(earlier)).count() >= 4);
+        cluster.startMonitoring();
+        await().until(() -> cluster.authority.commands().stream().filter(command -> command instanceof Command.UnderLease led && led.lease().equals(earlier)).count() >= 4);
         Deadline deadline = Deadline.after(Duration.ofSeconds(10));
         for (Runnable change : List.<Runnable>of(
                 () -> cluster.backend.catalog().createDatabase("db", false, deadline),
@@ -70,12 +70,12 @@ class LeadershipIT {
 
     /** The deposed leader's metadata and clock both say that it is still the leader. The shard group has seen the new lease epoch. */
     @Test
-    void anEarlierLeaderBringsNoGroupInLineThatItsSuccessorHasSeen() {
-        cluster.started();
+    void deposedLeaderCannotReconcileAFencedGroup() {
+        cluster.startAndAwaitPrimaries();
         Deadline deadline = Deadline.after(Duration.ofSeconds(10));
         cluster.backend.catalog().createDatabase("db", false, deadline);
-        cluster.a.forgetCollections();
-        cluster.a.metLeader(new LeaseEpoch(1));
+        cluster.a.clearCollections();
+        cluster.a.observeLease(new LeaseEpoch(1));
         var reconciler = new Reconciler(cluster.authority, cluster.leadership, cluster.groups, cluster.alarms);
         assertThatThrownBy(() -> reconciler.accept(FakeCluster.SG0)).isInstanceOf(LynseException.class).hasMessageContaining("lease 0 was followed by lease 1");
         assertThatThrownBy(() -> cluster.backend.catalog().createDatabase("db2", false, deadline)).isInstanceOf(LynseException.class).hasMessageContaining("lease 0 was followed by lease 1");
@@ -86,24 +86,24 @@ class LeadershipIT {
     }
 
     @Test
-    void aStandbySaysWhatItsRequestsNoticed() {
-        cluster.started();
+    void standbyForwardsFailureReportsToTheLeader() {
+        cluster.startAndAwaitPrimaries();
         cluster.leadership.set(null);
         String uri = cluster.authority.image().group(FakeCluster.SG0).primary().uri();
-        cluster.alarms.node(uri);
-        await().until(() -> cluster.peers.told().contains(
-                new HeardPeers.Told("leader", new Peers.Message.ForWatch(FakeCluster.SG0, new GroupWatch.Event.Suspected(uri)))));
-        cluster.alarms.catalog(FakeCluster.SG1);
-        await().until(() -> cluster.peers.told().contains(new HeardPeers.Told("leader", new Peers.Message.Doubted(FakeCluster.SG1))));
+        cluster.alarms.reportNode(uri);
+        await().until(() -> cluster.peers.sent().contains(
+                new RecordingPeers.Sent("leader", new CoordinatorPeers.Message.MonitorEvent(FakeCluster.SG0, new GroupMonitorCore.Event.Suspected(uri)))));
+        cluster.alarms.reportCatalog(FakeCluster.SG1);
+        await().until(() -> cluster.peers.sent().contains(new RecordingPeers.Sent("leader", new CoordinatorPeers.Message.CatalogSuspected(FakeCluster.SG1))));
     }
 
     /** Makes another coordinator acquire the lease. */
-    private LeaseEpoch lead(LeaseEpoch seen) {
+    private LeaseEpoch takeOverLease(LeaseEpoch seen) {
         cluster.authority.propose(new Command.AcquireLease(OTHER, seen, 0), Deadline.after(Duration.ofSeconds(1)));
         return cluster.authority.image().lease().epoch();
     }
 
-    private static boolean tellsOfANode(HeardPeers.Told told) {
-        return told.message() instanceof Peers.Message.ForWatch(_, GroupWatch.Event.MetByOther _);
+    private static boolean isNodeReport(RecordingPeers.Sent sent) {
+        return sent.message() instanceof CoordinatorPeers.Message.MonitorEvent(_, GroupMonitorCore.Event.NodeSeenByPeer _);
     }
 }

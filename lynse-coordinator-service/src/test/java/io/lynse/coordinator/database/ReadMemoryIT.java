@@ -16,7 +16,7 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
@@ -45,11 +45,11 @@ class ReadMemoryIT {
 
     @BeforeEach
     void start() {
-        cluster.started();
-        cluster.backend.catalog().createDatabase("db", false, soon());
-        cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(DIMENSION, ElementType.FLOAT32, null), false, soon());
+        cluster.startAndAwaitPrimaries();
+        cluster.backend.catalog().createDatabase("db", false, deadline());
+        cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(DIMENSION, ElementType.FLOAT32, null), false, deadline());
         var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[ROWS][DIMENSION]), Ids.range(0, ROWS), FieldBlock.NONE);
-        cluster.backend.writes().write(DOCS, batch, null, RequestMemory.unbounded(), soon());
+        cluster.backend.writes().write(DOCS, batch, null, RequestMemory.unbounded(), deadline());
     }
 
     @AfterEach
@@ -58,13 +58,13 @@ class ReadMemoryIT {
     }
 
     @Test
-    void aReadThatGaveUpHoldsItsMemoryUntilTheSlowestGroupHasAnswered() throws InterruptedException {
-        var asked = new CountDownLatch(1);
+    void abandonedReadHoldsItsMemoryUntilAllGroupsRespond() throws InterruptedException {
+        var requested = new CountDownLatch(1);
         var slow = new CountDownLatch(1);
-        cluster.b.sendRows((answer, reply) -> {
-            asked.countDown();
-            awaited(slow);
-            FakeShard.whole(answer, reply);
+        cluster.b.setRowsSender((response, reply) -> {
+            requested.countDown();
+            awaitLatch(slow);
+            FakeShard.sendInOneChunk(response, reply);
         });
         Thread reader = Thread.ofVirtual().start(() -> {
             try (RequestMemory memory = memory()) {
@@ -72,47 +72,47 @@ class ReadMemoryIT {
             } catch (LynseException _) { // expected: the read is interrupted
             }
         });
-        asked.await();
-        await().until(() -> heap.taken() > 0); // the other group's response is complete and has been counted
+        requested.await();
+        await().until(() -> heap.usedBytes() > 0); // the other group's response is complete and has been counted
         reader.interrupt();
         reader.join();
-        assertThat(offHeap.taken()).isPositive();
+        assertThat(offHeap.usedBytes()).isPositive();
         slow.countDown();
-        await().untilAsserted(() -> assertThat(heap.taken() + offHeap.taken()).isZero());
+        await().untilAsserted(() -> assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero());
     }
 
     @Test
-    void anAnswerThatMakesNoSenseIsAnErrorAndLeavesNothing() {
-        cluster.a.sendRows((answer, reply) -> FakeShard.whole(answer.concat(otherDimension()), reply));
+    void invalidResponseFailsAndReleasesItsMemory() {
+        cluster.a.setRowsSender((response, reply) -> FakeShard.sendInOneChunk(response.concat(otherDimension()), reply));
         assertThatThrownBy(() -> {
             try (RequestMemory memory = memory()) {
                 read(memory);
             }
         }).isInstanceOf(LynseException.class).extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Internal.class);
-        await().untilAsserted(() -> assertThat(heap.taken() + offHeap.taken()).isZero());
+        await().untilAsserted(() -> assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero());
     }
 
     @Test
-    void anAnswerThatBreaksOffLeavesNothingToTheNextAttempt() {
-        long whole = heldAfterARead();
+    void interruptedResponseReleasesItsMemoryBeforeTheRetry() {
+        long expected = heldAfterARead();
         var attempts = new AtomicInteger();
-        cluster.a.sendRows((answer, reply) -> {
+        cluster.a.setRowsSender((response, reply) -> {
             if (attempts.getAndIncrement() > 0) {
-                FakeShard.whole(answer, reply);
+                FakeShard.sendInOneChunk(response, reply);
                 return;
             }
-            reply.onNext(Chunk.newBuilder().setData(answer.substring(0, answer.size() - 1)).build());
-            await().until(() -> offHeap.taken() >= (long) ROWS * DIMENSION * Float.BYTES); // the vectors of both groups have arrived
+            reply.onNext(Chunk.newBuilder().setData(response.substring(0, response.size() - 1)).build());
+            await().until(() -> offHeap.usedBytes() >= (long) ROWS * DIMENSION * Float.BYTES); // the vectors of both groups have arrived
             reply.onError(Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException());
         });
-        assertThat(heldAfterARead()).isEqualTo(whole);
+        assertThat(heldAfterARead()).isEqualTo(expected);
         assertThat(attempts).hasValue(2);
     }
 
     private long heldAfterARead() {
         try (RequestMemory memory = memory()) {
             read(memory);
-            return heap.taken() + offHeap.taken();
+            return heap.usedBytes() + offHeap.usedBytes();
         }
     }
 
@@ -126,10 +126,10 @@ class ReadMemoryIT {
     }
 
     private Rows read(RequestMemory memory) {
-        return cluster.backend.reads().read(DOCS, new RowSelection.Head(ROWS), true, true, memory, Reading.usual(), soon());
+        return cluster.backend.reads().read(DOCS, new RowSelection.Head(ROWS), true, true, memory, ReadContext.defaults(), deadline());
     }
 
-    private static void awaited(CountDownLatch latch) {
+    private static void awaitLatch(CountDownLatch latch) {
         try {
             latch.await();
         } catch (InterruptedException stopped) {
@@ -137,7 +137,7 @@ class ReadMemoryIT {
         }
     }
 
-    private static Deadline soon() {
+    private static Deadline deadline() {
         return Deadline.after(Duration.ofSeconds(20));
     }
 }

@@ -16,27 +16,27 @@ class ForcedPromotionTest {
 
     private static final MemberImage A = member("a");
     private static final MemberImage B = member("b");
-    private static final MemberImage UNMET = new MemberImage("http://c:1", null);
+    private static final MemberImage UNBOUND = new MemberImage("http://c:1", null);
     private static final Epoch E8 = new Epoch(8);
 
     private final ForcedPromotion forced = ForcedPromotion.of(new ShardGroupImage(
-            new ShardGroupId("sg0"), B, E8, 12, List.of(new ReplicaImage(UNMET, ReplicaState.STALE), new ReplicaImage(A, ReplicaState.STALE))));
+            new ShardGroupId("sg0"), B, E8, 12, List.of(new ReplicaImage(UNBOUND, ReplicaState.STALE), new ReplicaImage(A, ReplicaState.STALE))));
 
     @Test
-    void itIsKnownWhenEveryMemberThatWasEverMetHasSeenItsEpoch() {
+    void isConfirmedWhenEveryBoundMemberHasSeenTheEpoch() {
         assertThat(forced.unconfirmed()).containsExactlyInAnyOrder(A, B);
-        assertThat(forced.told(B, E8).isKnownToAll()).isFalse();
-        assertThat(forced.told(B, E8).told(A, new Epoch(9)).isKnownToAll()).isTrue();
+        assertThat(forced.withReport(B, E8).isConfirmedByAll()).isFalse();
+        assertThat(forced.withReport(B, E8).withReport(A, new Epoch(9)).isConfirmedByAll()).isTrue();
     }
 
     @Test
-    void anOlderEpochAndAnotherNodeAtTheAddressConfirmNothing() {
-        assertThat(forced.told(A, new Epoch(7)).told(new MemberImage(A.uri(), new NodeId("other")), E8)).isEqualTo(forced);
+    void olderEpochOrDifferentNodeDoesNotConfirm() {
+        assertThat(forced.withReport(A, new Epoch(7)).withReport(new MemberImage(A.uri(), new NodeId("other")), E8)).isEqualTo(forced);
     }
 
     @Test
-    void theAuditNamesWhoMayGoOnWithoutIt() {
-        assertThat(forced.told(B, E8).audit()).isEqualTo("shard group sg0: http://b:1 (node node-b) was force-promoted to epoch 8; writes that it lacks are lost,"
+    void auditSummaryNamesUnconfirmedMembers() {
+        assertThat(forced.withReport(B, E8).auditSummary()).isEqualTo("shard group sg0: http://b:1 (node node-b) was force-promoted to epoch 8; writes that it lacks are lost,"
                 + " as are writes that these members acknowledge before they see the new epoch: http://a:1 (node node-a)");
     }
 

@@ -31,21 +31,21 @@ class NodeBreakerTest {
         var seen = new StringBuilder();
         for (char probe : probes.toCharArray()) {
             breaker.record(Character.toLowerCase(probe) == 's');
-            seen.append(breaker.open() ? Character.toUpperCase(probe) : Character.toLowerCase(probe));
+            seen.append(breaker.isOpen() ? Character.toUpperCase(probe) : Character.toLowerCase(probe));
         }
         assertThat(seen.toString()).isEqualTo(probes);
     }
 
     @Test
-    void tellsWhenTheNodesHealthChanges() {
+    void reportsHealthChanges() {
         var breaker = NodeBreaker.of(NodeBreaker.registry(2), "http://a:1");
         assertThat(breaker.record(false)).isFalse();
-        assertThat(breaker.open()).isFalse();
+        assertThat(breaker.isOpen()).isFalse();
         assertThat(breaker.record(false)).isTrue();
-        assertThat(breaker.open()).isTrue();
+        assertThat(breaker.isOpen()).isTrue();
         assertThat(breaker.record(false)).isFalse();
         assertThat(breaker.record(true)).isTrue();
-        assertThat(breaker.open()).isFalse();
+        assertThat(breaker.isOpen()).isFalse();
     }
 
     @Test
@@ -54,7 +54,7 @@ class NodeBreakerTest {
         var a = NodeBreaker.of(registry, "http://a:1");
         var b = NodeBreaker.of(registry, "http://b:1");
         a.record(false);
-        assertThat(a.open()).isTrue();
-        assertThat(b.open()).isFalse();
+        assertThat(a.isOpen()).isTrue();
+        assertThat(b.isOpen()).isFalse();
     }
 }

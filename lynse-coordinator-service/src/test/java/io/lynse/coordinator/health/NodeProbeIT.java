@@ -9,7 +9,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.ClusterImage;
@@ -46,8 +46,8 @@ class NodeProbeIT {
 
     private static final ShardGroupImage GROUP =
             new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of());
-    private static final View VIEW = new View(ClusterImage.initial("c", 1, Durability.DEFAULT, List.of(GROUP)), GROUP, "http://c:7637", List.of());
-    private static final Duration WITHIN = Duration.ofSeconds(9);
+    private static final GroupAssignment ASSIGNMENT = new GroupAssignment(ClusterImage.initial("c", 1, Durability.DEFAULT, List.of(GROUP)), GROUP, "http://c:7637", List.of());
+    private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final ShardClients shards = ShardClients.overNetwork(null, Tls.NONE);
     private final NodeProbe probe = NodeProbe.over(shards, Tls.NONE);
@@ -62,13 +62,13 @@ class NodeProbeIT {
 
     @BeforeEach
     void listen() {
-        node.createContext("/healthz", exchange -> answer(exchange, status));
-        node.createContext("/", exchange -> answer(exchange, 404));
+        node.createContext("/healthz", exchange -> respond(exchange, status));
+        node.createContext("/", exchange -> respond(exchange, 404));
         node.start();
     }
 
     /** Reads the request before responding, as a real node does. The JDK's default 404 closes the connection, which can fail a client that is still sending. */
-    private static void answer(HttpExchange exchange, int code) throws IOException {
+    private static void respond(HttpExchange exchange, int code) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
             exchange.sendResponseHeaders(code, -1);
@@ -83,67 +83,67 @@ class NodeProbeIT {
     }
 
     @Test
-    void aNodeThatAnswersByHttpAloneIsAliveAndSaysSo() {
-        assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
+    void reportsNodeThatRespondsOnlyOverHttp() {
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
                 .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("responds over HTTP but not over gRPC").contains("Connection refused"));
     }
 
     @Test
-    void aNodeThatRefusesTheKeyByHttpSaysSoToo() {
-        node.createContext(GrpcWeb.PATH, exchange -> answer(exchange, 401));
-        assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
+    void reportsApiKeyRejectedOverHttp() {
+        node.createContext(GrpcWeb.PATH, exchange -> respond(exchange, 401));
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
                 .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("the node rejected this coordinator's API key"));
     }
 
     @Test
-    void aNodeWhoseMemberHangsIsSilentThoughItsProcessLives() {
+    void liveProcessWithHungMemberIsUnresponsive() {
         node.createContext(GrpcWeb.PATH, _ -> LockSupport.park());
-        assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN))
-                .isInstanceOfSatisfying(ProbeResult.Silent.class, silent -> assertThat(silent.reason()).contains("the process is running"));
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
+                .isInstanceOfSatisfying(ProbeResult.Unresponsive.class, unresponsive -> assertThat(unresponsive.reason()).contains("the process is running"));
     }
 
     @Test
-    void aNodeWhoseHealthCheckFailsToo() {
+    void nodeWithFailingHealthCheckIsUnresponsive() {
         status = 500;
-        assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN)).isInstanceOf(ProbeResult.Silent.class);
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT)).isInstanceOf(ProbeResult.Unresponsive.class);
     }
 
     @Test
-    void aNodeThatWantsASecureConnectionLivesAndSaysSo() {
+    void reportsNodeThatRequiresTls() {
         status = 400;
-        assertThat(probe.probe(uri(node.getAddress().getPort()), VIEW, WITHIN)).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> {
-            assertThat(refused.state()).isEqualTo(NodeState.WRONG_CERTIFICATE);
-            assertThat(refused.reason()).contains("the node requires TLS");
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT)).isInstanceOfSatisfying(ProbeResult.Rejected.class, rejected -> {
+            assertThat(rejected.state()).isEqualTo(NodeState.WRONG_CERTIFICATE);
+            assertThat(rejected.reason()).contains("the node requires TLS");
         });
     }
 
     @ParameterizedTest
     @CsvSource({"https, WRONG_CERTIFICATE, it shows no certificate", "http, WRONG_VERSION, it speaks another version of the protocol"})
-    void aNodeThatListensForGrpcAndKnowsNoSuchCallsLivesAndSaysSo(String scheme, NodeState state, String reason) throws IOException {
-        Server stranger = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).build().start();
+    void reportsIncompatibleGrpcServer(String scheme, NodeState state, String reason) throws IOException {
+        Server foreignServer = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).build().start();
         try {
-            assertThat(probe.probe(scheme + "://127.0.0.1:" + GrpcPort.httpPort(stranger.getPort()), VIEW, WITHIN)).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> {
-                assertThat(refused.state()).isEqualTo(state);
-                assertThat(refused.reason()).contains(reason);
-                assertThat(refused.alive()).isTrue();
+            assertThat(probe.probe(scheme + "://127.0.0.1:" + GrpcPort.httpPort(foreignServer.getPort()), ASSIGNMENT, TIMEOUT)).isInstanceOfSatisfying(ProbeResult.Rejected.class, rejected -> {
+                assertThat(rejected.state()).isEqualTo(state);
+                assertThat(rejected.reason()).contains(reason);
+                assertThat(rejected.isAlive()).isTrue();
             });
         } finally {
-            stranger.shutdownNow();
+            foreignServer.shutdownNow();
         }
     }
 
     /** The node's gRPC port is closed as well. */
     @Test
-    void aNodeThatAnswersInPlainWhereItShouldNotLivesAndSaysSo() throws IOException {
+    void reportsPlaintextNodeAtHttpsAddress() throws IOException {
         try (var plain = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> answerInPlain(plain));
-            ProbeResult result = probe.probe("https://127.0.0.1:" + plain.getLocalPort(), VIEW, WITHIN);
-            assertThat(result).isInstanceOfSatisfying(ProbeResult.Refused.class, refused -> assertThat(refused.reason()).contains("the node does not use TLS"));
+            Thread.ofVirtual().start(() -> respondInPlaintext(plain));
+            ProbeResult result = probe.probe("https://127.0.0.1:" + plain.getLocalPort(), ASSIGNMENT, TIMEOUT);
+            assertThat(result).isInstanceOfSatisfying(ProbeResult.Rejected.class, rejected -> assertThat(rejected.reason()).contains("the node does not use TLS"));
         }
     }
 
     /** Behaves like a plain HTTP server that treats the TLS handshake as a malformed request. */
-    private static void answerInPlain(ServerSocket plain) {
+    private static void respondInPlaintext(ServerSocket plain) {
         while (!plain.isClosed()) {
             try (Socket caller = plain.accept()) {
                 caller.getInputStream().read(new byte[1 << 14]);
@@ -155,35 +155,35 @@ class NodeProbeIT {
     }
 
     @Test
-    void nothingListens() throws IOException {
+    void reportsConnectionRefused() throws IOException {
         int port;
         try (var free = new ServerSocket(0)) {
             port = free.getLocalPort();
         }
-        ProbeResult result = probe.probe(uri(port), VIEW, WITHIN);
-        assertThat(result).isInstanceOfSatisfying(ProbeResult.NobodyListens.class, gone -> assertThat(gone.reason()).contains("connection refused"));
-        assertThat(result.alive()).isFalse();
+        ProbeResult result = probe.probe(uri(port), ASSIGNMENT, TIMEOUT);
+        assertThat(result).isInstanceOfSatisfying(ProbeResult.ConnectionRefused.class, gone -> assertThat(gone.reason()).contains("connection refused"));
+        assertThat(result.isAlive()).isFalse();
     }
 
     /** The open connection breaks, and a new one is refused. */
     @Test
-    void whoDiesUnderAnOpenConnectionIsGoneAtOnce() throws IOException {
+    void detectsDeathDuringAProbeImmediately() throws IOException {
         var dying = new AtomicReference<Server>();
         dying.set(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).addService(new ShardGrpc.ShardImplBase() {
             @Override
-            public void probe(ProbeRequest asked, StreamObserver<ProbeReply> reply) {
+            public void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
                 dying.get().shutdownNow();
             }
         }).build().start());
-        assertThat(probe.probe(uri(GrpcPort.httpPort(dying.get().getPort())), VIEW, WITHIN)).isInstanceOf(ProbeResult.NobodyListens.class);
+        assertThat(probe.probe(uri(GrpcPort.httpPort(dying.get().getPort())), ASSIGNMENT, TIMEOUT)).isInstanceOf(ProbeResult.ConnectionRefused.class);
     }
 
     /** A node that is shutting down or overloaded does this. The process counts as dead only if both ports refuse connections. */
     @Test
-    void aNodeWhoseGrpcPortTakesConnectionsAndEndsThemIsSilent() throws IOException {
+    void nodeThatClosesAcceptedConnectionsIsUnresponsive() throws IOException {
         try (var grpc = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> hangUp(grpc));
-            assertThat(probe.probe(uri(GrpcPort.httpPort(grpc.getLocalPort())), VIEW, WITHIN)).isInstanceOf(ProbeResult.Silent.class);
+            assertThat(probe.probe(uri(GrpcPort.httpPort(grpc.getLocalPort())), ASSIGNMENT, TIMEOUT)).isInstanceOf(ProbeResult.Unresponsive.class);
         }
     }
 
@@ -198,8 +198,8 @@ class NodeProbeIT {
     }
 
     @Test
-    void theSmallestTimeIsNoBug() {
-        assertThatCode(() -> probe.probe(uri(node.getAddress().getPort()), VIEW, Duration.ofNanos(3))).doesNotThrowAnyException();
+    void toleratesATinyTimeout() {
+        assertThatCode(() -> probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, Duration.ofNanos(3))).doesNotThrowAnyException();
     }
 
     private static String uri(int port) {

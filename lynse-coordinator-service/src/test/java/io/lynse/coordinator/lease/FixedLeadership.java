@@ -12,7 +12,7 @@ public final class FixedLeadership implements Leadership {
 
     private volatile @Nullable LeaseEpoch lease;
     private final AtomicReference<@Nullable Runnable> listener = new AtomicReference<>();
-    private volatile @Nullable String givenUp;
+    private volatile @Nullable String stepDownReason;
 
     /**
      * Creates the fake.
@@ -30,32 +30,32 @@ public final class FixedLeadership implements Leadership {
 
     public void set(@Nullable LeaseEpoch next) {
         lease = next;
-        Runnable heard = listener.get();
-        if (heard != null) heard.run();
+        Runnable current = listener.get();
+        if (current != null) current.run();
     }
 
-    public @Nullable String givenUp() {
-        return givenUp;
+    public @Nullable String stepDownReason() {
+        return stepDownReason;
     }
 
     @Override
-    public Optional<LeaseEpoch> leads() {
+    public Optional<LeaseEpoch> heldLease() {
         return Optional.ofNullable(lease);
     }
 
     @Override
-    public LynseError noLeader() {
+    public LynseError noLeaderError() {
         return new LynseError.Unavailable("no active coordinator leader is available", Duration.ofSeconds(1));
     }
 
     @Override
-    public void giveUp(String reason) {
-        givenUp = reason;
+    public void stepDown(String reason) {
+        stepDownReason = reason;
         set(null);
     }
 
     @Override
-    public void whenChanged(Runnable next) {
+    public void addListener(Runnable next) {
         listener.set(next);
     }
 }

@@ -18,109 +18,109 @@ class LeaseCoreTest {
     private final LeaseCore lease = new LeaseCore(LeaseCore.Settings.DEFAULT, ME, at(0));
 
     @Test
-    void whatNobodyHoldsIsTakenAtOnce() {
-        assertThat(lease.due(at(0))).contains(new Command.AcquireLease(ME, LeaseEpoch.NONE, 0));
+    void acquiresAFreeLeaseImmediately() {
+        assertThat(lease.nextCommand(at(0))).contains(new Command.AcquireLease(ME, LeaseEpoch.NONE, 0));
     }
 
     @Test
     void validityCountsFromBeforeTheRequestWasSent() {
-        lease.due(at(0));
-        lease.answered(new LeaseImage(FIRST, ME, 0), at(3));
-        assertThat(lease.leads(at(3.9))).contains(FIRST);
-        assertThat(lease.leads(at(4))).isEmpty();
+        lease.nextCommand(at(0));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 0), at(3));
+        assertThat(lease.heldLease(at(3.9))).contains(FIRST);
+        assertThat(lease.heldLease(at(4))).isEmpty();
     }
 
     @Test
-    void aTakeoverWaitsFromTheLastRenewalThatWasSeenAndNamesIt() {
+    void takeoverWaitsOneDurationAfterTheLastObservedRenewal() {
         lease.observe(new LeaseImage(FIRST, OTHER, 0), at(1));
         lease.observe(new LeaseImage(FIRST, OTHER, 1), at(3));
-        assertThat(lease.due(at(7.9))).isEmpty();
-        assertThat(lease.due(at(8))).contains(new Command.AcquireLease(ME, FIRST, 1));
+        assertThat(lease.nextCommand(at(7.9))).isEmpty();
+        assertThat(lease.nextCommand(at(8))).contains(new Command.AcquireLease(ME, FIRST, 1));
     }
 
     @Test
     void anOlderImageIsNoRenewal() {
         lease.observe(new LeaseImage(FIRST, OTHER, 1), at(1));
         lease.observe(new LeaseImage(FIRST, OTHER, 0), at(3));
-        assertThat(lease.due(at(6))).contains(new Command.AcquireLease(ME, FIRST, 1));
+        assertThat(lease.nextCommand(at(6))).contains(new Command.AcquireLease(ME, FIRST, 1));
     }
 
     @Test
-    void whatWasGivenBackIsTakenAtOnce() {
+    void acquiresAReleasedLeaseImmediately() {
         lease.observe(new LeaseImage(FIRST, null, 4), at(1));
-        assertThat(lease.due(at(1))).contains(new Command.AcquireLease(ME, FIRST, 4));
+        assertThat(lease.nextCommand(at(1))).contains(new Command.AcquireLease(ME, FIRST, 4));
     }
 
     /** No other process can be relying on that lease. */
     @Test
-    void itsOwnThatRanOutIsTakenAnewAtOnce() {
-        lease.due(at(0));
-        lease.answered(new LeaseImage(FIRST, ME, 0), at(0));
-        lease.due(at(1));
-        lease.failed();
+    void reacquiresItsOwnExpiredLeaseImmediately() {
+        lease.nextCommand(at(0));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 0), at(0));
+        lease.nextCommand(at(1));
+        lease.onFailed();
         lease.observe(new LeaseImage(FIRST, ME, 1), at(4)); // the renewal was committed after all
-        assertThat(lease.due(at(4))).contains(new Command.AcquireLease(ME, FIRST, 1));
+        assertThat(lease.nextCommand(at(4))).contains(new Command.AcquireLease(ME, FIRST, 1));
     }
 
     @Test
-    void aSecondProcessOfItsNameIsAnother() {
+    void waitsForAnotherProcessWithTheSameId() {
         lease.observe(new LeaseImage(FIRST, new LeaseImage.Holder("c1", "earlier"), 0), at(1));
-        assertThat(lease.due(at(5.9))).isEmpty();
-        assertThat(lease.running(at(5.9))).isPresent();
-        assertThat(lease.running(at(6))).isEmpty();
+        assertThat(lease.nextCommand(at(5.9))).isEmpty();
+        assertThat(lease.activeLease(at(5.9))).isPresent();
+        assertThat(lease.activeLease(at(6))).isEmpty();
     }
 
     @Test
-    void theMarginIsPartOfTheLeaseHoweverShort() {
+    void marginScalesWithTheDuration() {
         assertThat(LeaseCore.Settings.of(Duration.ofSeconds(5))).isEqualTo(new LeaseCore.Settings(Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(1)));
         assertThat(LeaseCore.Settings.of(Duration.ofMillis(600))).isEqualTo(new LeaseCore.Settings(Duration.ofMillis(600), Duration.ofMillis(120), Duration.ofMillis(200)));
     }
 
     @Test
     void oneRequestAtATime() {
-        lease.due(at(0));
-        assertThat(lease.due(at(9))).isEmpty();
-        lease.failed();
-        assertThat(lease.due(at(9))).isPresent();
+        lease.nextCommand(at(0));
+        assertThat(lease.nextCommand(at(9))).isEmpty();
+        lease.onFailed();
+        assertThat(lease.nextCommand(at(9))).isPresent();
     }
 
     @Test
     void aHolderRenewsAndAFailedRenewalShortensNothing() {
-        lease.due(at(0));
-        lease.answered(new LeaseImage(FIRST, ME, 0), at(0));
-        assertThat(lease.due(at(0.9))).isEmpty();
-        assertThat(lease.due(at(1))).contains(new Command.RenewLease(ME, FIRST));
-        lease.failed();
-        assertThat(lease.leads(at(3.9))).contains(FIRST);
+        lease.nextCommand(at(0));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 0), at(0));
+        assertThat(lease.nextCommand(at(0.9))).isEmpty();
+        assertThat(lease.nextCommand(at(1))).contains(new Command.RenewLease(ME, FIRST));
+        lease.onFailed();
+        assertThat(lease.heldLease(at(3.9))).contains(FIRST);
     }
 
     @Test
-    void whoGivesUpLeadsNoMoreAndSaysSo() {
-        lease.due(at(0));
-        lease.answered(new LeaseImage(FIRST, ME, 0), at(0));
-        assertThat(lease.giveUp(at(1))).contains(new Command.ReleaseLease(ME, FIRST));
-        assertThat(lease.leads(at(1))).isEmpty();
-        assertThat(lease.giveUp(at(1))).isEmpty();
+    void stepDownEndsLeadershipAndReleasesTheLease() {
+        lease.nextCommand(at(0));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 0), at(0));
+        assertThat(lease.stepDown(at(1))).contains(new Command.ReleaseLease(ME, FIRST));
+        assertThat(lease.heldLease(at(1))).isEmpty();
+        assertThat(lease.stepDown(at(1))).isEmpty();
     }
 
     @Test
-    void whoGaveUpLeavesTheLeaseToOthersForTwoDurations() {
-        lease.due(at(0));
-        lease.answered(new LeaseImage(FIRST, ME, 0), at(0));
-        lease.giveUp(at(1));
+    void abstainsForTwoDurationsAfterSteppingDown() {
+        lease.nextCommand(at(0));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 0), at(0));
+        lease.stepDown(at(1));
         lease.observe(new LeaseImage(FIRST, null, 1), at(1.1));
-        assertThat(lease.due(at(10.9))).isEmpty();
-        assertThat(lease.due(at(11))).contains(new Command.AcquireLease(ME, FIRST, 1));
+        assertThat(lease.nextCommand(at(10.9))).isEmpty();
+        assertThat(lease.nextCommand(at(11))).contains(new Command.AcquireLease(ME, FIRST, 1));
     }
 
     @Test
-    void aRenewalOnItsWayDoesNotUndoGivingUp() {
-        lease.due(at(0));
-        lease.answered(new LeaseImage(FIRST, ME, 0), at(0));
-        lease.due(at(1));
-        lease.giveUp(at(1));
-        lease.answered(new LeaseImage(FIRST, ME, 1), at(1.5));
-        assertThat(lease.leads(at(1.5))).isEmpty();
+    void renewalInFlightDoesNotUndoAStepDown() {
+        lease.nextCommand(at(0));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 0), at(0));
+        lease.nextCommand(at(1));
+        lease.stepDown(at(1));
+        lease.onAccepted(new LeaseImage(FIRST, ME, 1), at(1.5));
+        assertThat(lease.heldLease(at(1.5))).isEmpty();
     }
 
     private static long at(double seconds) {

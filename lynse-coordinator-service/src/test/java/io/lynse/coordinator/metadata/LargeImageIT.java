@@ -40,7 +40,7 @@ class LargeImageIT {
     private static final long BYTES_MAX = 16_000_000;
     private static final List<ShardGroupId> GROUPS = List.of(new ShardGroupId("sg0"), new ShardGroupId("sg1"), new ShardGroupId("sg2"), new ShardGroupId("sg3"));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void isSmallOnTheWireAndOnDisk() throws Exception {
@@ -49,23 +49,23 @@ class LargeImageIT {
 
     /** Simulates buckets that were moved individually, which the product does not do yet. */
     @Test
-    void isSmallEvenIfNoTableHasAnyOrder() throws Exception {
+    void isSmallEvenWithShuffledRoutingTables() throws Exception {
         check("shuffled", shuffled(striped()));
     }
 
     @Test
-    void anAllocationOfIdsIsAFewBytesOfTheLog() {
-        var allocate = new Command.Led(new LeaseEpoch(1_000_000), new Command.AllocateIds(new CollectionId(COLLECTIONS), 1 << 20, 1L << 50));
+    void idAllocationCommandIsSmall() {
+        var allocate = new Command.UnderLease(new LeaseEpoch(1_000_000), new Command.AllocateIds(new CollectionId(COLLECTIONS), 1 << 20, 1L << 50));
         assertThat(CommandWire.command(allocate).getSerializedSize()).isLessThan(100);
     }
 
-    private void check(String what, ClusterImage image) throws Exception {
+    private void check(String label, ClusterImage image) throws Exception {
         long start = System.nanoTime();
         byte[] wire = ImageWire.image(image).toByteArray();
         long encoded = System.nanoTime();
         assertThat(ImageWire.image(MetadataImage.parseFrom(wire))).isEqualTo(image);
         long decoded = System.nanoTime();
-        Path path = folder.resolve("cache.json");
+        Path path = directory.resolve("cache.json");
         try (StateFile file = StateFile.open(path)) {
             file.write(image);
             long written = System.nanoTime();
@@ -75,7 +75,7 @@ class LargeImageIT {
             for (int i = 0; i < COLLECTIONS; i++) changed = after(changed, new Command.AllocateIds(new CollectionId(1 + i), 1000, 0));
             long applied = System.nanoTime();
             System.out.printf("image %s: %,d bytes on the wire (encoded in %d ms, decoded in %d ms), %,d on disk (written in %d ms, read in %d ms); a record applied in %d us%n",
-                    what, wire.length, millis(start, encoded), millis(encoded, decoded), Files.size(path), millis(decoded, written), millis(written, read),
+                    label, wire.length, millis(start, encoded), millis(encoded, decoded), Files.size(path), millis(decoded, written), millis(written, read),
                     (applied - read) / 1000 / COLLECTIONS);
         }
         assertThat(wire).hasSizeLessThan((int) BYTES_MAX);

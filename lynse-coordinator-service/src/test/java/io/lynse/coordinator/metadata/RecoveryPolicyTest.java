@@ -3,7 +3,7 @@ package io.lynse.coordinator.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.metadata.RecoveryPolicy.Member;
-import io.lynse.coordinator.metadata.RecoveryPolicy.Word;
+import io.lynse.coordinator.metadata.RecoveryPolicy.NodeResponse;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
@@ -35,7 +35,7 @@ class RecoveryPolicyTest {
             List.of(new ReplicaImage(new MemberImage(B.uri(), new NodeId("b")), ReplicaState.ACTIVE)))));
 
     @Test
-    void goesOnWhereNobodyKeepsAnythingAndNoEpochIsNewer() {
+    void proceedsIfNoNodeHasMetadataOrANewerEpoch() {
         var plan = decide(empty("a", 3), empty("b", 2));
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.owners()).containsExactly(new OwnerState.Owner(new NodeId("a"), A.grpcAddress()));
@@ -43,48 +43,48 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void goesOnWhereItStoppedHalfWay() {
+    void resumesAnInterruptedRecovery() {
         UUID group = decide(empty("a", 3), empty("b", 3)).group();
-        var plan = decide(new Word(state("a", group, null), new Member(new Epoch(3), 0)), empty("b", 3));
+        var plan = decide(new NodeResponse(state("a", group, null), new Member(new Epoch(3), 0)), empty("b", 3));
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.joining()).isEmpty();
     }
 
     @Test
-    void stopsWhereItHasSucceeded() {
+    void stopsIfRecoveryIsAlreadyComplete() {
         UUID group = decide(empty("a", 3), empty("b", 3)).group();
-        assertThat(decide(new Word(state("a", group, "one"), new Member(new Epoch(3), 0)), empty("b", 3)).problems())
+        assertThat(decide(new NodeResponse(state("a", group, "one"), new Member(new Epoch(3), 0)), empty("b", 3)).problems())
                 .singleElement().asString().contains(A + " already stores the metadata", "recovery is complete");
     }
 
     /** Leftovers of the first recovery must not be mistaken for part of the second. */
     @Test
     void aSecondRecoveryOnTheSameNodesFormsAnotherGroup() {
-        Map<NodeAddress, Word> words = Map.of(A, empty("a", 3), B, empty("b", 3));
-        UUID first = RecoveryPolicy.decide(CACHED, List.of(A), words).group();
-        assertThat(RecoveryPolicy.decide(CACHED, List.of(A), words).group()).isEqualTo(first);
-        assertThat(RecoveryPolicy.decide(CACHED.recovered(), List.of(A), words).group()).isNotEqualTo(first);
+        Map<NodeAddress, NodeResponse> responses = Map.of(A, empty("a", 3), B, empty("b", 3));
+        UUID first = RecoveryPolicy.decide(CACHED, List.of(A), responses).group();
+        assertThat(RecoveryPolicy.decide(CACHED, List.of(A), responses).group()).isEqualTo(first);
+        assertThat(RecoveryPolicy.decide(CACHED.recovered(), List.of(A), responses).group()).isNotEqualTo(first);
     }
 
     @Test
-    void stopsWhileSomebodyMayStillHaveIt() {
-        assertThat(decide(empty("a", 3), new Word(null, null, "API key rejected")).problems()).as("must not advise replacing the node")
+    void stopsIfAnyNodeMayStillHaveTheMetadata() {
+        assertThat(decide(empty("a", 3), new NodeResponse(null, null, "API key rejected")).problems()).as("must not advise replacing the node")
                 .contains(B + ": API key rejected").noneMatch(problem -> problem.contains("an empty node"));
-        assertThat(decide(empty("a", 3), new Word(null, null)).problems()).anyMatch(problem -> problem.contains(B + " did not respond") && problem.contains("start an empty node at this address"));
-        assertThat(decide(empty("a", 3), new Word(state("b", new UUID(7, 7), "one"), new Member(new Epoch(3), 0))).problems())
+        assertThat(decide(empty("a", 3), new NodeResponse(null, null)).problems()).anyMatch(problem -> problem.contains(B + " did not respond") && problem.contains("start an empty node at this address"));
+        assertThat(decide(empty("a", 3), new NodeResponse(state("b", new UUID(7, 7), "one"), new Member(new Epoch(3), 0))).problems())
                 .singleElement().asString().contains(B + " still stores the metadata of cluster one");
-        assertThat(decide(new Word(state("a", new UUID(7, 7), null), new Member(new Epoch(3), 0)), empty("b", 3)).problems())
+        assertThat(decide(new NodeResponse(state("a", new UUID(7, 7), null), new Member(new Epoch(3), 0)), empty("b", 3)).problems())
                 .singleElement().asString().contains(A + " still stores the metadata of an unknown cluster");
     }
 
     /** A removed owner keeps its old metadata on disk. */
     @Test
-    void anOldCopyCountsOnlyWhileTheOwnersAfterItMayStillHaveTheMetadata() {
-        var left = new OwnerState(new NodeId("b"), new UUID(7, 7), "one", RaftRole.FOLLOWER,
+    void removedOwnerBlocksOnlyIfItsSuccessorsMayHaveTheMetadata() {
+        var removed = new OwnerState(new NodeId("b"), new UUID(7, 7), "one", RaftRole.FOLLOWER,
                 List.of(new OwnerState.Owner(new NodeId("lost"), A.grpcAddress())), null, 9, 9, 1, true, null);
-        var former = new Word(left, new Member(new Epoch(3), 0));
+        var former = new NodeResponse(removed, new Member(new Epoch(3), 0));
         assertThat(decide(empty("a", 3), former).problems()).isEmpty();
-        assertThat(decide(new Word(null, new Member(new Epoch(3), 0)), former).problems()).anyMatch(problem -> problem.contains(B + " still stores the metadata"));
+        assertThat(decide(new NodeResponse(null, new Member(new Epoch(3), 0)), former).problems()).anyMatch(problem -> problem.contains(B + " still stores the metadata"));
     }
 
     @Test
@@ -94,22 +94,22 @@ class RecoveryPolicyTest {
 
     /** Otherwise that collection would be treated as dropped, and its rows deleted. */
     @Test
-    void stopsWhenTheCacheIsOlderThanACollectionThatSomebodyHolds() {
+    void stopsWhenTheCacheIsOlderThanAStoredCollection() {
         long next = CACHED.nextCollectionId();
-        assertThat(decide(empty("a", 3), new Word(state("b", null, null), new Member(new Epoch(3), next - 1))).problems()).isEmpty();
-        assertThat(decide(empty("a", 3), new Word(state("b", null, null), new Member(new Epoch(3), next))).problems())
+        assertThat(decide(empty("a", 3), new NodeResponse(state("b", null, null), new Member(new Epoch(3), next - 1))).problems()).isEmpty();
+        assertThat(decide(empty("a", 3), new NodeResponse(state("b", null, null), new Member(new Epoch(3), next))).problems())
                 .singleElement().asString().contains(B + " has collection " + next);
     }
 
     @Test
-    void stopsWhenAMemberDoesNotSayWhatItHasSeen() {
-        assertThat(decide(empty("a", 3), new Word(state("b", null, null), null)).problems()).singleElement().asString().contains(B + " did not report its state");
+    void stopsWhenAMemberDoesNotReport() {
+        assertThat(decide(empty("a", 3), new NodeResponse(state("b", null, null), null)).problems()).singleElement().asString().contains(B + " did not report its state");
     }
 
     @Test
-    void nothingThatTheLostHistoryMayHaveGivenOutIsGivenOutAgain() {
-        ClusterImage led = CACHED.apply(new MetadataRecord.LeaseChanged(new LeaseImage(new LeaseEpoch(4), null, 0)));
-        ClusterImage recovered = led.recovered();
+    void recoveredImageSkipsIdsAndEpochsThatMayHaveBeenUsed() {
+        ClusterImage withLease = CACHED.apply(new MetadataRecord.LeaseChanged(new LeaseImage(new LeaseEpoch(4), null, 0)));
+        ClusterImage recovered = withLease.recovered();
         assertThat(recovered.clusterId()).isEqualTo("one");
         assertThat(recovered.metaEpoch()).isGreaterThan(CACHED.metaEpoch() + 100_000);
         assertThat(recovered.nextCollectionId()).isGreaterThan(CACHED.nextCollectionId() + 100_000);
@@ -121,15 +121,15 @@ class RecoveryPolicyTest {
         assertThat(group.replicas()).extracting(ReplicaImage::state).containsExactly(ReplicaState.STALE);
     }
 
-    private static RecoveryPolicy.Plan decide(Word a, Word b) {
-        Map<NodeAddress, Word> words = new LinkedHashMap<>();
-        words.put(A, a);
-        words.put(B, b);
-        return RecoveryPolicy.decide(CACHED, List.of(A), words);
+    private static RecoveryPolicy.Plan decide(NodeResponse a, NodeResponse b) {
+        Map<NodeAddress, NodeResponse> responses = new LinkedHashMap<>();
+        responses.put(A, a);
+        responses.put(B, b);
+        return RecoveryPolicy.decide(CACHED, List.of(A), responses);
     }
 
-    private static Word empty(String node, long seen) {
-        return new Word(state(node, null, null), new Member(new Epoch(seen), 0));
+    private static NodeResponse empty(String node, long seen) {
+        return new NodeResponse(state(node, null, null), new Member(new Epoch(seen), 0));
     }
 
     private static OwnerState state(String node, @Nullable UUID group, @Nullable String clusterId) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.coordinator.config.Json;
+import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -39,22 +39,22 @@ class StateDocumentTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
-    static final ClusterImage IMAGE = filled();
+    static final ClusterImage IMAGE = buildImage();
 
     @Test
-    void anImageReadBackIsTheSame() {
-        assertThat(StateDocument.image(new Json("", tree()))).isEqualTo(IMAGE);
+    void fullFormRoundTrips() {
+        assertThat(StateDocument.image(new ConfigValue("", tree()))).isEqualTo(IMAGE);
     }
 
     @Test
-    void soIsOneInShort() {
-        assertThat(StateDocument.image(new Json("", compact(IMAGE)))).isEqualTo(IMAGE);
+    void compactFormRoundTrips() {
+        assertThat(StateDocument.image(new ConfigValue("", compact(IMAGE)))).isEqualTo(IMAGE);
         assertThat(compact(IMAGE).at("/collections/docs~1articles").has("bucket_numbers")).as("striped").isFalse();
         ClusterImage uneven = IMAGE.apply(new MetadataRecord.CollectionDeclared(new CollectionImage(
                 new CollectionId(2), new CollectionName("docs", "uneven"), 0, ElementType.FLOAT16, null, null, CollectionImage.NO_PARAMETERS,
                 BucketTable.of(List.of(new ShardGroupId("sg1"), new ShardGroupId("sg0"), new ShardGroupId("sg0"))), 0)));
         assertThat(compact(uneven).at("/collections/docs~1uneven").has("bucket_numbers")).isTrue();
-        assertThat(StateDocument.image(new Json("", compact(uneven)))).isEqualTo(uneven);
+        assertThat(StateDocument.image(new ConfigValue("", compact(uneven)))).isEqualTo(uneven);
     }
 
     @ParameterizedTest
@@ -66,15 +66,15 @@ class StateDocumentTest {
         "bucket_numbers | \"AAA=\"       | expected two bytes for each of 4 buckets, got 2",
         "bucket_numbers | \"AAAAAAAAAAk=\" | invalid group index 9",
     })
-    void namesTheShortTableThatIsDamaged(String key, String value, String message) {
+    void errorNamesTheInvalidCompactTableKey(String key, String value, String message) {
         ObjectNode tree = compact(IMAGE);
         ((ObjectNode) tree.at("/collections/docs~1articles")).set(key, JSON.readTree(value));
-        assertThatThrownBy(() -> StateDocument.image(new Json("", tree))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message)
+        assertThatThrownBy(() -> StateDocument.image(new ConfigValue("", tree))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message)
                 .hasMessageContaining(key);
     }
 
     @Test
-    void holdsTheContractsKeys() {
+    void containsTheDocumentedKeys() {
         Map<String, @Nullable Object> document = StateDocument.of(IMAGE, true);
         assertThat(document).containsEntry("format", "lynsedb-cluster-state").containsEntry("version", 1).containsEntry("bucket_count", 4)
                 .containsEntry("write_mirror_replicas", true).containsEntry("databases", List.of("docs")).containsKey("meta_epoch");
@@ -89,17 +89,17 @@ class StateDocumentTest {
     }
 
     @Test
-    void whereNobodyWaitsForReplicasTheyAreShownAsAsync() {
+    void showsAsynchronousReplicasAsAsync() {
         ClusterImage image = with(Durability.ASYNC);
         assertThat(StateDocument.of(image, true)).containsEntry("write_mirror_replicas", false).containsEntry("min_active_members", 1);
         assertThat(JSON.writeValueAsString(StateDocument.of(image, true))).contains("\"state\":\"async\"").doesNotContain("stale");
-        assertThat(StateDocument.image(new Json("", JSON.readTree(JSON.writeValueAsString(StateDocument.of(image, true)))))).isEqualTo(image);
+        assertThat(StateDocument.image(new ConfigValue("", JSON.readTree(JSON.writeValueAsString(StateDocument.of(image, true)))))).isEqualTo(image);
     }
 
     @Test
     void keepsTheMinimumOfActiveMembers() {
         ClusterImage image = with(new Durability(true, 2));
-        assertThat(StateDocument.image(new Json("", JSON.readTree(JSON.writeValueAsString(StateDocument.of(image, true)))))).isEqualTo(image);
+        assertThat(StateDocument.image(new ConfigValue("", JSON.readTree(JSON.writeValueAsString(StateDocument.of(image, true)))))).isEqualTo(image);
     }
 
     private static ClusterImage with(Durability durability) {
@@ -120,11 +120,11 @@ class StateDocumentTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("WRONG")
-    void refuses(String what, String text, String message) {
-        assertThatThrownBy(() -> StateDocument.image(new Json("", JSON.readTree(text)))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message);
+    void rejectsForeignDocument(String description, String text, String message) {
+        assertThatThrownBy(() -> StateDocument.image(new ConfigValue("", JSON.readTree(text)))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message);
     }
 
-    static final List<Arguments> DAMAGE = List.of(
+    static final List<Arguments> INVALID_VALUES = List.of(
             arguments("/shard_groups/0/primary", "\"nonsense\"", "shard_groups[0].primary: 'nonsense' is not a valid node address"),
             arguments("/shard_groups/0/primary_epoch", "\"7\"", "shard_groups[0].primary_epoch: expected a whole number"),
             arguments("/shard_groups/0/replicas/0/state", "\"new\"", "shard_groups[0].replicas[0].state: expected active, stale, syncing or async, got 'new'"),
@@ -136,12 +136,12 @@ class StateDocumentTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("INVALID_VALUES")
-    void namesTheKeyThatIsDamaged(String pointer, String value, String message) {
+    void errorNamesTheInvalidKey(String pointer, String value, String message) {
         ObjectNode tree = tree();
         int slash = pointer.lastIndexOf('/');
         var parent = (ObjectNode) tree.at(pointer.substring(0, slash));
         parent.set(pointer.substring(slash + 1), JSON.readTree(value));
-        assertThatThrownBy(() -> StateDocument.image(new Json("", tree))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message);
+        assertThatThrownBy(() -> StateDocument.image(new ConfigValue("", tree))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message);
     }
 
     private static ObjectNode compact(ClusterImage image) {
@@ -152,7 +152,7 @@ class StateDocumentTest {
         return (ObjectNode) JSON.readTree(JSON.writeValueAsString(StateDocument.of(IMAGE, true)));
     }
 
-    private static ClusterImage filled() {
+    private static ClusterImage buildImage() {
         ClusterImage image = ClusterImage.initial("cluster-1", 4, Durability.DEFAULT, List.of(
                 new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", new NodeId("node-a")), new Epoch(7), 3,
                         List.of(new ReplicaImage(new MemberImage("http://b:1", new NodeId("node-b")), ReplicaState.STALE))),

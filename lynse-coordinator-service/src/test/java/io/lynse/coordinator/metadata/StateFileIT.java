@@ -31,19 +31,19 @@ class StateFileIT {
             .apply(new MetadataRecord.DatabaseCreated("db"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file;
 
     @BeforeEach
-    void choose() {
-        file = folder.resolve("deep/cluster_state.cache.json");
+    void chooseFile() {
+        file = directory.resolve("deep/cluster_state.cache.json");
     }
 
     @Test
-    void whatWasWrittenIsRead() {
+    void readsWhatWasWritten() {
         try (var state = StateFile.open(file)) {
-            assertThat(state.read()).isEqualTo(new StateFile.Content.Nothing());
+            assertThat(state.read()).isEqualTo(new StateFile.Content.Missing());
             state.write(IMAGE);
             assertThat(state.read()).isEqualTo(new StateFile.Content.Image(IMAGE));
         }
@@ -56,18 +56,18 @@ class StateFileIT {
         assertThat(text).startsWith("{\n  \"bucket_count\"").contains("\n  \"databases\" : [\n    \"db\"\n  ],");
         List<String> keys = text.lines().filter(line -> line.matches(" {2}\"[a-z_]+\".*")).map(line -> line.strip().replaceAll("\".*", "")).toList();
         assertThat(keys).isSorted().isNotEmpty();
-        assertThat(folder.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
+        assertThat(directory.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
     }
 
     @Test
-    void whatLiesAsideFromACrashIsIgnored() throws IOException {
+    void ignoresTemporaryFileLeftByACrash() throws IOException {
         write();
         Files.writeString(file.resolveSibling("cluster_state.cache.json.tmp"), "{\"format\": \"lyn");
         try (var state = StateFile.open(file)) {
             assertThat(state.read()).isEqualTo(new StateFile.Content.Image(IMAGE));
             state.write(IMAGE);
         }
-        assertThat(folder.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
+        assertThat(directory.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
     }
 
     static final List<Arguments> UNUSABLE = List.of(
@@ -78,11 +78,11 @@ class StateFileIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("UNUSABLE")
-    void saysWhatIsWrong(String what, String content, String message) throws IOException {
+    void reportsWhyTheFileIsUnusable(String description, String content, String message) throws IOException {
         Files.createDirectories(file.getParent());
         Files.writeString(file, content);
         try (var state = StateFile.open(file)) {
-            assertThat(state.read()).isInstanceOfSatisfying(StateFile.Content.Damaged.class, damaged -> assertThat(damaged.what()).contains(message));
+            assertThat(state.read()).isInstanceOfSatisfying(StateFile.Content.Corrupt.class, corrupt -> assertThat(corrupt.reason()).contains(message));
         }
         assertThat(Files.readString(file)).isEqualTo(content);
     }
@@ -99,30 +99,30 @@ class StateFileIT {
     }
 
     @Test
-    void whoTakesTheFileLearnsWhoHeldItBefore() throws IOException {
+    void returnsThePreviousHolderOnlyIfItIsKnownToBeDead() throws IOException {
         try (var state = StateFile.open(file)) {
-            assertThat(state.takenBy("first, with a long name")).isEmpty();
+            assertThat(state.recordHolder("first, with a long name")).isEmpty();
         }
         try (var state = StateFile.open(file)) {
-            assertThat(state.takenBy("second")).contains("first, with a long name");
+            assertThat(state.recordHolder("second")).contains("first, with a long name");
         }
         try (var state = StateFile.open(file)) {
-            assertThat(state.takenBy("third")).contains("second");
+            assertThat(state.recordHolder("third")).contains("second");
         }
         Path lock = file.resolveSibling("cluster_state.cache.json.lock");
-        Path copy = folder.resolve("copy.json");
-        Files.copy(lock, folder.resolve("copy.json.lock"));
+        Path copy = directory.resolve("copy.json");
+        Files.copy(lock, directory.resolve("copy.json.lock"));
         try (var state = StateFile.open(copy)) {
-            assertThat(state.takenBy("copy")).as("the holder of a copied lock file may still be running").isEmpty();
+            assertThat(state.recordHolder("copy")).as("the holder of a copied lock file may still be running").isEmpty();
         }
         Files.writeString(lock, Files.readString(lock).replaceAll("[0-9a-f-]{36}", "another boot id"));
         try (var state = StateFile.open(file)) {
-            assertThat(state.takenBy("fourth")).as("the holder may have run on another machine").isEmpty();
+            assertThat(state.recordHolder("fourth")).as("the holder may have run on another machine").isEmpty();
         }
     }
 
     @Test
-    void aDiskThatRefusesLeavesTheFileAsItWas() throws IOException {
+    void failedWriteLeavesTheFileUnchanged() throws IOException {
         write();
         Files.createDirectory(file.resolveSibling("cluster_state.cache.json.tmp"));
         try (var state = StateFile.open(file)) {

@@ -18,37 +18,37 @@ class ForwardPolicyTest {
 
     private static final String SELF = "http://c1:7637";
     private static final Leader OTHER = leader("http://c2:7637", false);
-    private static final Decision HERE = new Decision.Here();
+    private static final Decision LOCAL = new Decision.HandleLocally();
     private static final Decision NO_LEADER = new Decision.NoLeader();
-    private static final Decision REFUSED = new Decision.Refused(ForwardPolicy.CANNOT_PROXY);
+    private static final Decision REJECTED = new Decision.Reject(ForwardPolicy.CANNOT_PROXY);
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the leader handles the request", true, leader(SELF, true), false, HERE),
-            arguments("the leader handles a forwarded request", true, leader(SELF, true), true, HERE),
-            arguments("a standby forwards the request", false, OTHER, false, new Decision.ToLeader("http://c2:7637")),
-            arguments("a request is not forwarded twice", false, OTHER, true, REFUSED),
-            arguments("a request is not forwarded to this coordinator's own address", false, leader(SELF, false), false, REFUSED),
+            arguments("the leader handles the request", true, leader(SELF, true), false, LOCAL),
+            arguments("the leader handles a forwarded request", true, leader(SELF, true), true, LOCAL),
+            arguments("a standby forwards the request", false, OTHER, false, new Decision.Forward("http://c2:7637")),
+            arguments("a request is not forwarded twice", false, OTHER, true, REJECTED),
+            arguments("a request is not forwarded to this coordinator's own address", false, leader(SELF, false), false, REJECTED),
             arguments("this coordinator's own lease has expired", false, leader(SELF, true), false, NO_LEADER),
             arguments("there is no leader", false, null, false, NO_LEADER),
-            arguments("a forwarded request does not wait for a leader", false, null, true, REFUSED),
+            arguments("a forwarded request does not wait for a leader", false, null, true, REJECTED),
             arguments("the leader has not announced its address", false, leader("", false), false, NO_LEADER));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void decides(String when, boolean leads, @Nullable Leader leader, boolean proxied, Decision expected) {
-        assertThat(ForwardPolicy.decide(SELF, leads, leader, proxied)).isEqualTo(expected);
+    void decides(String when, boolean isLeader, @Nullable Leader leader, boolean proxied, Decision expected) {
+        assertThat(ForwardPolicy.decide(SELF, isLeader, leader, proxied)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/create_database", "/drop_database", "/delete_database", "/required_collection", "/drop_collection", "/update_description",
         "/update_collection_description", "/build_index", "/remove_index", "/create_vector_field", "/cluster/promote"})
-    void changesOfTheClusterAreTheLeaders(String path) {
+    void controlRoutesNeedTheLeader(String path) {
         assertThat(ForwardPolicy.isControl(path)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/search", "/add", "/upsert_binary", "/delete", "/show_collections", "/cluster_info", "/coordinator_status", "/compact", "/commit", "/metrics"})
-    void dataIsServedByAny(String path) {
+    void dataRoutesAreServedByAnyCoordinator(String path) {
         assertThat(ForwardPolicy.isControl(path)).isFalse();
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.coordinator.health.GroupWatch.Event;
-import io.lynse.coordinator.health.Peers.Message;
+import io.lynse.coordinator.health.GroupMonitorCore.Event;
+import io.lynse.coordinator.health.CoordinatorPeers.Message;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.NodeId;
@@ -22,12 +22,12 @@ class PeerJsonTest {
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
 
     static final List<Message> MESSAGES = List.of(
-            new Message.Doubted(SG0),
-            new Message.ForWatch(SG0, new Event.Suspected("http://a:1")),
-            new Message.ForWatch(SG0, new Event.Asked("http://c1:7637", List.of("http://a:1", "http://b:1"))),
-            new Message.ForWatch(SG0, new Event.Asked("http://c1:7637", List.of())),
-            new Message.ForWatch(SG0, new Event.MetByOther("http://a:1", new NodeId("node-a"))),
-            new Message.ForWatch(SG0, new Event.ReachedByOther("http://a:1")));
+            new Message.CatalogSuspected(SG0),
+            new Message.MonitorEvent(SG0, new Event.Suspected("http://a:1")),
+            new Message.MonitorEvent(SG0, new Event.ProbeRequested("http://c1:7637", List.of("http://a:1", "http://b:1"))),
+            new Message.MonitorEvent(SG0, new Event.ProbeRequested("http://c1:7637", List.of())),
+            new Message.MonitorEvent(SG0, new Event.NodeSeenByPeer("http://a:1", new NodeId("node-a"))),
+            new Message.MonitorEvent(SG0, new Event.ReachedByPeer("http://a:1")));
 
     static final List<Arguments> WRONG = List.of(
             arguments("{", "body"),
@@ -42,20 +42,20 @@ class PeerJsonTest {
 
     @ParameterizedTest
     @FieldSource("MESSAGES")
-    void aMessageComesBackAsItWentIn(Message message) {
-        assertThat(PeerJson.message(PeerJson.bytes(message))).isEqualTo(message);
+    void messageRoundTrips(Message message) {
+        assertThat(PeerJson.decode(PeerJson.encode(message))).isEqualTo(message);
     }
 
     @ParameterizedTest
     @FieldSource("WRONG")
-    void whatIsNoMessageNamesTheField(String body, String field) {
-        assertThatThrownBy(() -> PeerJson.message(body.getBytes(UTF_8))).isInstanceOfSatisfying(LynseException.class,
-                refused -> assertThat(refused.error()).isInstanceOfSatisfying(LynseError.InvalidArgument.class, wrong -> assertThat(wrong.field()).isEqualTo(field)));
+    void errorNamesTheInvalidField(String body, String field) {
+        assertThatThrownBy(() -> PeerJson.decode(body.getBytes(UTF_8))).isInstanceOfSatisfying(LynseException.class,
+                failure -> assertThat(failure.error()).isInstanceOfSatisfying(LynseError.InvalidArgument.class, invalid -> assertThat(invalid.field()).isEqualTo(field)));
     }
 
     /** Such events are local to one coordinator's monitor. */
     @Test
-    void noOtherEventIsTold() {
-        assertThatThrownBy(() -> PeerJson.bytes(new Message.ForWatch(SG0, new Event.Settled()))).isInstanceOf(IllegalArgumentException.class);
+    void rejectsLocalEvents() {
+        assertThatThrownBy(() -> PeerJson.encode(new Message.MonitorEvent(SG0, new Event.ProposalCompleted()))).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lynse.coordinator.metadata.MemoryAuthority;
-import io.lynse.coordinator.shardclient.Entry;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.EntryOutcome;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ShardClients;
-import io.lynse.coordinator.shardclient.View;
+import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
@@ -38,18 +38,18 @@ class GroupCallsTest {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
     private static final Duration LONG = Duration.ofSeconds(120);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** An interrupted thread cannot back off, so it would retry in a tight loop. */
     @Test
-    void anInterruptedCallerDoesNotAskAgain() {
+    void interruptedCallerDoesNotRetry() {
         var attempts = new AtomicInteger();
-        try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
+        try (var shards = ShardClients.overChannels(FakeShard::channel); var calls = calls(shards)) {
             Thread.currentThread().interrupt();
-            assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(LONG), (node, fence, deadline) -> {
+            assertThatThrownBy(() -> calls.write(SG0, TIMEOUT, Deadline.after(LONG), (node, fence, deadline) -> {
                 attempts.incrementAndGet();
-                throw new LynseException(new LynseError.Unavailable("unavailable", PATIENCE));
-            })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
+                throw new LynseException(new LynseError.Unavailable("unavailable", TIMEOUT));
+            })).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
             assertThat(Thread.interrupted()).isTrue();
             assertThat(attempts).hasValue(1);
         } finally {
@@ -59,78 +59,78 @@ class GroupCallsTest {
 
     /** Otherwise the first attempt could have left the deduplication table, and the write would be applied twice. */
     @Test
-    void aWriteThatMayHaveBeenTakenSaysSoWhenItComesAgain() {
+    void retryAfterUnknownOutcomeCarriesTheCommittedLsn() {
         var before = new Lsn(41);
-        assertThat(known(before)).containsExactly(null, null, before);
-        assertThat(known(Lsn.NONE)).as("no LSN is sent if no member has reported one").containsOnlyNulls();
+        assertThat(fenceLsns(before)).containsExactly(null, null, before);
+        assertThat(fenceLsns(Lsn.NONE)).as("no LSN is sent if no member has reported one").containsOnlyNulls();
     }
 
     /** Returns the LSN in the fence of each of three attempts. The second attempt has an unknown outcome. */
-    private static List<@Nullable Lsn> known(Lsn committed) {
-        var known = new ArrayList<@Nullable Lsn>();
-        try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards, new KnownNodes(committed))) {
-            calls.write(SG0, PATIENCE, Deadline.after(LONG), (node, fence, deadline) -> {
-                known.add(fence.since());
-                if (known.size() == 1) throw new LynseException(new LynseError.Unavailable("unavailable", PATIENCE));
-                if (known.size() == 2) throw new LynseException(new LynseError.OutcomeUnknown("the connection broke"));
+    private static List<@Nullable Lsn> fenceLsns(Lsn committed) {
+        var lsns = new ArrayList<@Nullable Lsn>();
+        try (var shards = ShardClients.overChannels(FakeShard::channel); var calls = calls(shards, new FakeFailureReports(committed))) {
+            calls.write(SG0, TIMEOUT, Deadline.after(LONG), (node, fence, deadline) -> {
+                lsns.add(fence.retrySince());
+                if (lsns.size() == 1) throw new LynseException(new LynseError.Unavailable("unavailable", TIMEOUT));
+                if (lsns.size() == 2) throw new LynseException(new LynseError.OutcomeUnknown("the connection broke"));
                 return new EntryOutcome.Done<>(true);
             });
         }
-        return known;
+        return lsns;
     }
 
     /** A final attempt with no time left would turn the rejection into an unknown outcome. */
     @Test
     @Tag("long") // fails if the JVM pauses for 100 ms just before an attempt
-    void aWriteThatWasRefusedUntilItsDeadlineIsRefused() {
-        var error = new LynseError.Unavailable("unavailable", PATIENCE);
-        try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
-            assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(PATIENCE.dividedBy(4)), (node, fence, deadline) -> {
+    void writeRejectedUntilItsDeadlineFailsAsUnavailable() {
+        var error = new LynseError.Unavailable("unavailable", TIMEOUT);
+        try (var shards = ShardClients.overChannels(FakeShard::channel); var calls = calls(shards)) {
+            assertThatThrownBy(() -> calls.write(SG0, TIMEOUT, Deadline.after(TIMEOUT.dividedBy(4)), (node, fence, deadline) -> {
                 throw new LynseException(deadline.passed() ? new LynseError.OutcomeUnknown("timed out") : error);
-            })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
+            })).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
         }
     }
 
     /** Simulates a request that was queued until its deadline. */
     @Test
-    void aWriteWhoseTimeIsOverIsNotSent() {
-        try (var shards = ShardClients.over(FakeShard::channel); var calls = calls(shards)) {
-            assertThatThrownBy(() -> calls.write(SG0, PATIENCE, Deadline.after(Duration.ZERO), (_, _, _) -> {
+    void expiredWriteIsNotSent() {
+        try (var shards = ShardClients.overChannels(FakeShard::channel); var calls = calls(shards)) {
+            assertThatThrownBy(() -> calls.write(SG0, TIMEOUT, Deadline.after(Duration.ZERO), (_, _, _) -> {
                 throw new LynseException(new LynseError.OutcomeUnknown("timed out"));
-            })).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
+            })).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
         }
     }
 
     /** A hung process keeps its connections open, so only the metadata shows that the primary has changed. */
     @Test
-    void aCallOfAPrimaryThatHangsIsGivenUpWhenAnotherOneLeadsAndGoesThere() {
+    void callToHungPrimaryIsRetriedOnTheNewPrimary() {
         var primary = new MemberImage("http://127.0.0.1:19998", new NodeId("hanging"));
         var replica = new MemberImage("http://127.0.0.1:19999", new NodeId("other"));
         var group = new ShardGroupImage(SG0, primary, new Epoch(1), 1, List.of(new ReplicaImage(replica, ReplicaState.ACTIVE)));
-        var authority = new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(group)));
+        var authority = new InMemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(group)));
         try (var hanging = new FakeShard(primary.uri(), "hanging"); var other = new FakeShard(replica.uri(), "other");
-                var shards = ShardClients.over(FakeShard::channel); var calls = new GroupCalls(authority, shards, new KnownNodes(), new Patience(LONG, LONG, LONG, LONG))) {
-            hanging.feel(FakeShard.Mood.HANGS);
-            var asked = new CopyOnWriteArrayList<String>();
+                var shards = ShardClients.overChannels(FakeShard::channel); var calls = new GroupCalls(authority, shards, new FakeFailureReports(), new RetryTimeouts(LONG, LONG, LONG, LONG))) {
+            hanging.injectFault(FakeShard.Fault.HANGS);
+            var targets = new CopyOnWriteArrayList<String>();
             var write = CompletableFuture.supplyAsync(() -> calls.write(SG0, LONG, Deadline.after(LONG), (node, fence, deadline) -> {
-                asked.add(node.address().uri() + " in epoch " + fence.epoch());
-                return node.append(fence, Entry.createDatabase("db"), deadline);
+                targets.add(node.address().uri() + " in epoch " + fence.epoch());
+                return node.append(fence, OutgoingEntry.createDatabase("db"), deadline);
             }));
-            await().atMost(LONG).until(() -> !asked.isEmpty());
+            await().atMost(LONG).until(() -> !targets.isEmpty());
             authority.propose(new Command.Promote(SG0, replica, new Epoch(1), new Epoch(1)), Deadline.after(LONG));
-            shards.at(replica.uri()).probe(new View(authority.image(), authority.image().group(SG0), "", List.of()), Deadline.after(LONG));
+            shards.at(replica.uri()).probe(new GroupAssignment(authority.image(), authority.image().group(SG0), "", List.of()), Deadline.after(LONG));
             assertThat(write.join()).isZero();
-            assertThat(asked).startsWith(primary.uri() + " in epoch 1").endsWith(replica.uri() + " in epoch 2");
+            assertThat(targets).startsWith(primary.uri() + " in epoch 1").endsWith(replica.uri() + " in epoch 2");
         }
     }
 
     private static GroupCalls calls(ShardClients shards) {
-        return calls(shards, new KnownNodes());
+        return calls(shards, new FakeFailureReports());
     }
 
-    private static GroupCalls calls(ShardClients shards, KnownNodes known) {
+    private static GroupCalls calls(ShardClients shards, FakeFailureReports failureReports) {
         var group = new ShardGroupImage(SG0, new MemberImage("http://127.0.0.1:1", new NodeId("a")), new Epoch(1), 1, List.of());
-        var authority = new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(group)));
-        return new GroupCalls(authority, shards, known, new Patience(LONG, LONG, LONG, LONG));
+        var authority = new InMemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(group)));
+        return new GroupCalls(authority, shards, failureReports, new RetryTimeouts(LONG, LONG, LONG, LONG));
     }
 }

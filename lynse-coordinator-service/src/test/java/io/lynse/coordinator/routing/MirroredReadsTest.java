@@ -2,7 +2,7 @@ package io.lynse.coordinator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.coordinator.metadata.MemoryAuthority;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
@@ -36,15 +36,15 @@ class MirroredReadsTest {
     private static final MemberImage STALE = member(3);
     private static final MemberImage OTHER_REPLICA = member(5);
 
-    private final ShardClients shards = ShardClients.over(FakeShard::channel);
-    private final KnownNodes known = new KnownNodes();
-    private final MemoryAuthority authority = new MemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(
+    private final ShardClients shards = ShardClients.overChannels(FakeShard::channel);
+    private final FakeFailureReports failureReports = new FakeFailureReports();
+    private final InMemoryAuthority authority = new InMemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(
             new ShardGroupImage(SG0, PRIMARY, new Epoch(1), 1, List.of(new ReplicaImage(REPLICA, ReplicaState.ACTIVE), new ReplicaImage(STALE, ReplicaState.STALE))),
             new ShardGroupImage(SG1, member(4), new Epoch(1), 1, List.of(new ReplicaImage(OTHER_REPLICA, ReplicaState.ACTIVE))))));
-    private final Reach reach = new Reach(authority, shards, known);
+    private final NodeCaller caller = new NodeCaller(authority, shards, failureReports);
     private final AtomicLong now = new AtomicLong();
-    private final MirroredReads mirrored = new MirroredReads(reach, Runnable::run, now::get);
-    private final List<String> asked = new ArrayList<>();
+    private final MirroredReads mirrored = new MirroredReads(caller, Runnable::run, now::get);
+    private final List<String> targets = new ArrayList<>();
 
     private static MemberImage member(int port) {
         return new MemberImage("http://127.0.0.1:" + port, new NodeId("node-" + port));
@@ -52,88 +52,88 @@ class MirroredReadsTest {
 
     @AfterEach
     void close() {
-        reach.close();
+        caller.close();
         shards.close();
     }
 
     private void offer() {
-        mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> asked.add(node.address().uri() + " " + fence.confirmation()));
+        mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> targets.add(node.address().uri() + " " + fence.confirmation()));
     }
 
     @Test
-    void aReplicaThatMayTakeOverAnswersNowAndThen() {
+    void mirrorsOccasionalReadsToAnInSyncReplica() {
         for (int i = 0; i < 1000; i++) { // one per millisecond
             offer();
             now.addAndGet(Duration.ofMillis(1).toNanos());
         }
-        assertThat(asked).hasSize(5).containsOnly(REPLICA.uri() + " NONE");
+        assertThat(targets).hasSize(5).containsOnly(REPLICA.uri() + " NONE");
     }
 
     @Test
-    void anAnswerThatTakesLongIsAskedForTheLessOften() {
+    void slowMirroredReadsAreLessFrequent() {
         for (int i = 0; i < 200; i++) { // over 20 s
             mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> {
                 now.addAndGet(Duration.ofMillis(400).toNanos());
-                return asked.add("");
+                return targets.add("");
             });
             now.addAndGet(Duration.ofMillis(100).toNanos());
         }
-        assertThat(asked).hasSize(2);
+        assertThat(targets).hasSize(2);
     }
 
     @Test
-    void aColdReplicaKeepsNoOtherGroupCold() {
+    void slowReplicaDoesNotPauseOtherGroups() {
         offerToBothWhileTheFirstIsCold();
         now.addAndGet(Duration.ofMillis(200).toNanos());
         offerToBothWhileTheFirstIsCold();
-        assertThat(asked).containsExactly(REPLICA.uri(), OTHER_REPLICA.uri(), OTHER_REPLICA.uri());
+        assertThat(targets).containsExactly(REPLICA.uri(), OTHER_REPLICA.uri(), OTHER_REPLICA.uri());
     }
 
     @Test
-    void aColdReplicaIsNotLeftColdForLong() {
+    void pauseIsCapped() {
         offerToBothWhileTheFirstIsCold();
         now.addAndGet(Duration.ofSeconds(20).toNanos());
         offer();
-        assertThat(asked).endsWith(REPLICA.uri() + " NONE");
+        assertThat(targets).endsWith(REPLICA.uri() + " NONE");
     }
 
     @Test
     void aPauseEndsWhenAMemberComesBack() {
         offerToBothWhileTheFirstIsCold();
         authority.propose(new Command.MarkActive(SG0, STALE, new Epoch(1), 1), Deadline.after(Duration.ofMinutes(1)));
-        asked.clear();
+        targets.clear();
         offer();
-        assertThat(asked).hasSize(1);
+        assertThat(targets).hasSize(1);
     }
 
     private void offerToBothWhileTheFirstIsCold() {
         mirrored.offer(List.of(SG0, SG1), QUICK, (node, fence, deadline) -> {
             if (node.address().uri().equals(REPLICA.uri())) now.addAndGet(Duration.ofSeconds(1).toNanos());
-            return asked.add(node.address().uri());
+            return targets.add(node.address().uri());
         });
     }
 
     /** Mirrored reads on cold replicas would slow down primaries that share their machines. */
     @Test
-    void aBusyOrColdClusterIsNotAskedTwice() {
-        mirrored.offer(List.of(SG0), QUICK.plusMillis(1), (node, fence, deadline) -> asked.add(""));
-        assertThat(asked).isEmpty();
+    void doesNotMirrorSlowReads() {
+        mirrored.offer(List.of(SG0), QUICK.plusMillis(1), (node, fence, deadline) -> targets.add(""));
+        assertThat(targets).isEmpty();
     }
 
     @Test
-    void whoIsSilentIsLeftAlone() {
-        known.unresponsive().add(REPLICA.uri());
+    void skipsUnresponsiveReplicas() {
+        failureReports.unresponsive().add(REPLICA.uri());
         offer();
-        assertThat(asked).isEmpty();
+        assertThat(targets).isEmpty();
     }
 
     @Test
-    void aFailureIsNobodysConcernAndTheNextOneIsMirroredAllTheSame() {
+    void ignoresFailuresAndKeepsMirroring() {
         mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> {
             throw new LynseException(new LynseError.Unavailable("shutting down", Duration.ofSeconds(1)));
         });
         now.addAndGet(Duration.ofMillis(200).toNanos());
         offer();
-        assertThat(asked).hasSize(1);
+        assertThat(targets).hasSize(1);
     }
 }

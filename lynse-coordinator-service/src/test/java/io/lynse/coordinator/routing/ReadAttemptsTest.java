@@ -3,7 +3,7 @@ package io.lynse.coordinator.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.coordinator.routing.ReadAttempts.Need;
+import io.lynse.coordinator.routing.ReadAttempts.Requirement;
 import io.lynse.coordinator.routing.ReadAttempts.Next;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
@@ -30,21 +30,21 @@ class ReadAttemptsTest {
 
     // Group sg0, epoch 7: a is primary, b is active, c is stale.
     static final ShardGroupImage GROUP = group(A);
-    static final ShardGroupImage UNSEEN = group(new MemberImage("http://a:1", null));
+    static final ShardGroupImage UNBOUND_PRIMARY = group(new MemberImage("http://a:1", null));
 
     static final List<Arguments> TABLE = List.of(
-            arguments("the primary is tried first", ReadAttempts.first(Need.CONFIRMED, 0), GROUP, "", ask(A)),
-            arguments("then an in-sync replica, with the primary's confirmation", after(1, Need.CONFIRMED), GROUP, "", ask(B)),
-            arguments("the members are tried again while a promotion is possible", after(2, Need.CONFIRMED), GROUP, "", ask(A)),
-            arguments("a read from any member can start at a replica", ReadAttempts.first(Need.CONFIRMED, 1), GROUP, "", ask(B)),
-            arguments("a stale replica is never tried", ReadAttempts.first(Need.CONFIRMED, 2), GROUP, "", ask(A)),
-            arguments("a strong read uses only the primary", after(1, Need.STRONG), GROUP, "", ask(A)),
-            arguments("no promotion is possible: confirmed reads are tried first", after(1, Need.CONFIRMED), GROUP, "no quorum", ask(B)),
-            arguments("no promotion is possible: falls back to an unconfirmed read", after(2, Need.CONFIRMED), GROUP, "no quorum", new Next.AskUnconfirmed(A, E7, "no quorum")),
-            arguments("unconfirmed reads rotate through the members", after(3, Need.CONFIRMED), GROUP, "no quorum", new Next.AskUnconfirmed(B, E7, "no quorum")),
-            arguments("a strong read never falls back", after(9, Need.STRONG), GROUP, "no quorum", ask(A)),
-            arguments("an unbound primary is skipped", ReadAttempts.first(Need.CONFIRMED, 0), UNSEEN, "", ask(B)),
-            arguments("a strong read waits for an unbound primary", ReadAttempts.first(Need.STRONG, 0), UNSEEN, "", new Next.Wait()));
+            arguments("the primary is tried first", ReadAttempts.first(Requirement.CONFIRMED, 0), GROUP, "", read(A)),
+            arguments("then an in-sync replica, with the primary's confirmation", afterFailures(1, Requirement.CONFIRMED), GROUP, "", read(B)),
+            arguments("the members are tried again while a promotion is possible", afterFailures(2, Requirement.CONFIRMED), GROUP, "", read(A)),
+            arguments("a read from any member can start at a replica", ReadAttempts.first(Requirement.CONFIRMED, 1), GROUP, "", read(B)),
+            arguments("a stale replica is never tried", ReadAttempts.first(Requirement.CONFIRMED, 2), GROUP, "", read(A)),
+            arguments("a strong read uses only the primary", afterFailures(1, Requirement.STRONG), GROUP, "", read(A)),
+            arguments("no promotion is possible: confirmed reads are tried first", afterFailures(1, Requirement.CONFIRMED), GROUP, "no quorum", read(B)),
+            arguments("no promotion is possible: falls back to an unconfirmed read", afterFailures(2, Requirement.CONFIRMED), GROUP, "no quorum", new Next.ReadUnconfirmed(A, E7, "no quorum")),
+            arguments("unconfirmed reads rotate through the members", afterFailures(3, Requirement.CONFIRMED), GROUP, "no quorum", new Next.ReadUnconfirmed(B, E7, "no quorum")),
+            arguments("a strong read never falls back", afterFailures(9, Requirement.STRONG), GROUP, "no quorum", read(A)),
+            arguments("an unbound primary is skipped", ReadAttempts.first(Requirement.CONFIRMED, 0), UNBOUND_PRIMARY, "", read(B)),
+            arguments("a strong read waits for an unbound primary", ReadAttempts.first(Requirement.STRONG, 0), UNBOUND_PRIMARY, "", new Next.Wait()));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
@@ -53,20 +53,20 @@ class ReadAttemptsTest {
     }
 
     @Test
-    void whoIsSilentIsAskedLast() {
-        assertThat(ReadAttempts.first(Need.CONFIRMED, 0).next(GROUP, A::equals, Optional.empty())).isEqualTo(ask(B));
-        ReadAttempts afterB = ReadAttempts.first(Need.CONFIRMED, 0).after(B);
-        assertThat(afterB.next(GROUP, A::equals, Optional.empty())).isEqualTo(ask(A));
-        assertThat(afterB.next(GROUP, A::equals, Optional.of("no quorum"))).as("skipped if no promotion is possible").isEqualTo(new Next.AskUnconfirmed(B, E7, "no quorum"));
-        assertThat(after(2, Need.CONFIRMED).next(GROUP, A::equals, Optional.of("no quorum"))).isEqualTo(new Next.AskUnconfirmed(B, E7, "no quorum"));
-        assertThat(ReadAttempts.first(Need.STRONG, 0).next(GROUP, A::equals, Optional.empty())).as("only the primary may serve a strong read").isEqualTo(ask(A));
+    void unresponsiveMemberIsTriedLast() {
+        assertThat(ReadAttempts.first(Requirement.CONFIRMED, 0).next(GROUP, A::equals, Optional.empty())).isEqualTo(read(B));
+        ReadAttempts afterB = ReadAttempts.first(Requirement.CONFIRMED, 0).afterFailure(B);
+        assertThat(afterB.next(GROUP, A::equals, Optional.empty())).isEqualTo(read(A));
+        assertThat(afterB.next(GROUP, A::equals, Optional.of("no quorum"))).as("skipped if no promotion is possible").isEqualTo(new Next.ReadUnconfirmed(B, E7, "no quorum"));
+        assertThat(afterFailures(2, Requirement.CONFIRMED).next(GROUP, A::equals, Optional.of("no quorum"))).isEqualTo(new Next.ReadUnconfirmed(B, E7, "no quorum"));
+        assertThat(ReadAttempts.first(Requirement.STRONG, 0).next(GROUP, A::equals, Optional.empty())).as("only the primary may serve a strong read").isEqualTo(read(A));
     }
 
     /** The replica may still reach the primary, even if this coordinator cannot. */
     @Test
-    void whoFallsSilentWhileItIsAskedLeavesTheOthersToBeAskedForAConfirmedAnswer() {
-        assertThat(after(1, Need.CONFIRMED).next(GROUP, A::equals, Optional.of("no quorum"))).isEqualTo(ask(B));
-        assertThat(after(1, Need.CONFIRMED).next(GROUP, A::equals, Optional.empty())).isEqualTo(ask(B));
+    void triesConfirmedReadOnReplicaAfterThePrimaryBecomesUnresponsive() {
+        assertThat(afterFailures(1, Requirement.CONFIRMED).next(GROUP, A::equals, Optional.of("no quorum"))).isEqualTo(read(B));
+        assertThat(afterFailures(1, Requirement.CONFIRMED).next(GROUP, A::equals, Optional.empty())).isEqualTo(read(B));
     }
 
     static final List<Arguments> FAILURES = List.of(
@@ -81,40 +81,40 @@ class ReadAttemptsTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("FAILURES")
-    void triesAnotherMemberBeforeItTells(String what, LynseError failure, boolean afterOne, boolean afterAll) {
-        assertThat(after(1, Need.CONFIRMED).mayGoBetter(GROUP, failure)).isEqualTo(afterOne);
-        assertThat(after(2, Need.CONFIRMED).mayGoBetter(GROUP, failure)).isEqualTo(afterAll);
+    void retriesDependingOnTheError(String description, LynseError failure, boolean afterOne, boolean afterAll) {
+        assertThat(afterFailures(1, Requirement.CONFIRMED).isRetryable(GROUP, failure)).isEqualTo(afterOne);
+        assertThat(afterFailures(2, Requirement.CONFIRMED).isRetryable(GROUP, failure)).isEqualTo(afterAll);
     }
 
     /** Only the primary may serve a strong read. */
     @Test
-    void whoeverIsAloneMayBeTooSlowOnce() {
-        var late = new LynseError.DeadlineExceeded("timed out");
-        assertThat(after(1, Need.STRONG).mayGoBetter(GROUP, late)).isTrue();
-        assertThat(after(2, Need.STRONG).mayGoBetter(GROUP, late)).isFalse();
-        assertThat(ReadAttempts.first(Need.STRONG, 0).isLast(GROUP)).isFalse();
-        assertThat(after(1, Need.STRONG).isLast(GROUP)).isTrue();
-        assertThat(after(1, Need.STRONG).mayGoBetter(GROUP, new LynseError.Overloaded("too many", Duration.ofSeconds(1)))).isFalse();
+    void soleMemberIsRetriedOnceAfterATimeout() {
+        var timeout = new LynseError.DeadlineExceeded("timed out");
+        assertThat(afterFailures(1, Requirement.STRONG).isRetryable(GROUP, timeout)).isTrue();
+        assertThat(afterFailures(2, Requirement.STRONG).isRetryable(GROUP, timeout)).isFalse();
+        assertThat(ReadAttempts.first(Requirement.STRONG, 0).isLastAttempt(GROUP)).isFalse();
+        assertThat(afterFailures(1, Requirement.STRONG).isLastAttempt(GROUP)).isTrue();
+        assertThat(afterFailures(1, Requirement.STRONG).isRetryable(GROUP, new LynseError.Overloaded("too many", Duration.ofSeconds(1)))).isFalse();
     }
 
     @Test
-    void metadataThatWasAskedInVainForTheDetectionTimePromotesNobody() {
-        Duration detection = Duration.ofNanos(300);
-        MetadataContact asked = MetadataContact.NONE_ASKED.asked(100).asked(350);
-        assertThat(MetadataContact.NONE_ASKED.whyNoPromotion(detection, 10_000)).as("no request is pending").isEmpty();
-        assertThat(asked.whyNoPromotion(detection, 399)).isEmpty();
-        assertThat(asked.whyNoPromotion(detection, 400)).isPresent();
-        assertThat(asked.heard().asked(390).whyNoPromotion(detection, 400)).isEmpty();
+    void noPromotionIsExpectedIfTheMetadataIsUnresponsiveForTheDetectionTime() {
+        Duration detectionTime = Duration.ofNanos(300);
+        MetadataContact pending = MetadataContact.NONE_PENDING.onRequest(100).onRequest(350);
+        assertThat(MetadataContact.NONE_PENDING.noPromotionReason(detectionTime, 10_000)).as("no request is pending").isEmpty();
+        assertThat(pending.noPromotionReason(detectionTime, 399)).isEmpty();
+        assertThat(pending.noPromotionReason(detectionTime, 400)).isPresent();
+        assertThat(pending.onResponse().onRequest(390).noPromotionReason(detectionTime, 400)).isEmpty();
     }
 
-    private static ReadAttempts after(int failed, Need need) {
+    private static ReadAttempts afterFailures(int failed, Requirement need) {
         ReadAttempts attempts = ReadAttempts.first(need, 0);
-        for (int i = 0; i < failed; i++) attempts = attempts.after(attempts.next(GROUP, _ -> false, Optional.empty()) instanceof Next.Ask(MemberImage member, _) ? member : null);
+        for (int i = 0; i < failed; i++) attempts = attempts.afterFailure(attempts.next(GROUP, _ -> false, Optional.empty()) instanceof Next.Read(MemberImage member, _) ? member : null);
         return attempts;
     }
 
-    private static Next ask(MemberImage member) {
-        return new Next.Ask(member, E7);
+    private static Next read(MemberImage member) {
+        return new Next.Read(member, E7);
     }
 
     private static MemberImage member(String name) {

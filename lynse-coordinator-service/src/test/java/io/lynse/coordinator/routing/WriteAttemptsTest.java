@@ -18,45 +18,45 @@ class WriteAttemptsTest {
 
     private static final Epoch EPOCH = new Epoch(3);
     static final LynseError BUSY = new LynseError.Unavailable("too few members", Duration.ofSeconds(1));
-    static final LynseError WRONG = LynseError.invalid("vectors", "a vector is too long");
+    static final LynseError INVALID = LynseError.invalid("vectors", "a vector is too long");
 
-    static final List<Arguments> REFUSALS = List.of(
+    static final List<Arguments> REJECTIONS = List.of(
             arguments("from a non-primary is retried", new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node is a replica"), true),
             arguments("for a stale epoch is retried", new LynseError.StaleEpoch(EPOCH, EPOCH.next()), true),
             arguments("for temporary unavailability is retried", BUSY, true),
             arguments("for a collection that is not created yet is retried", new LynseError.NotFound("collection", "7"), true),
-            arguments("of an invalid request is final", WRONG, false));
+            arguments("of an invalid request is final", INVALID, false));
 
     @ParameterizedTest(name = "a rejection {0}")
     @FieldSource("REJECTIONS")
-    void refused(String kind, LynseError error, boolean again) {
-        WriteAttempts.Verdict verdict = WriteAttempts.FIRST.refused(error, EPOCH);
-        assertThat(verdict).isEqualTo(again
-                ? new WriteAttempts.Verdict.Again(new WriteAttempts(false, EPOCH, error))
+    void classifiesRejection(String kind, LynseError error, boolean retried) {
+        WriteAttempts.Verdict verdict = WriteAttempts.FIRST.onRejected(error, EPOCH);
+        assertThat(verdict).isEqualTo(retried
+                ? new WriteAttempts.Verdict.Retry(new WriteAttempts(false, EPOCH, error))
                 : new WriteAttempts.Verdict.Failed(error));
     }
 
     @ParameterizedTest(name = "the outcome stays unknown after an unanswered attempt: a rejection {0}")
     @FieldSource("REJECTIONS")
-    void noRefusalMakesDefiniteWhatIsOpen(String kind, LynseError error, boolean again) {
-        assertThat(WriteAttempts.FIRST.unanswered().refused(error, EPOCH)).isInstanceOfSatisfying(WriteAttempts.Verdict.Again.class, next ->
-                assertThat(next.next().atDeadline("sg0")).isInstanceOf(LynseError.OutcomeUnknown.class));
+    void rejectionDoesNotResolveAnUnknownOutcome(String kind, LynseError error, boolean retried) {
+        assertThat(WriteAttempts.FIRST.onUnknownOutcome().onRejected(error, EPOCH)).isInstanceOfSatisfying(WriteAttempts.Verdict.Retry.class, next ->
+                assertThat(next.next().deadlineError("sg0")).isInstanceOf(LynseError.OutcomeUnknown.class));
     }
 
     @Test
-    void whatWasDecidedWhenItWasAppliedIsFinalWhateverWentBefore() {
-        assertThat(WriteAttempts.FIRST.unanswered().decided(WRONG, EPOCH)).isEqualTo(new WriteAttempts.Verdict.Failed(WRONG));
+    void applyFailureIsFinalEvenAfterAnUnknownOutcome() {
+        assertThat(WriteAttempts.FIRST.onUnknownOutcome().onApplyFailed(INVALID, EPOCH)).isEqualTo(new WriteAttempts.Verdict.Failed(INVALID));
         LynseError missing = new LynseError.NotFound("collection", "7");
-        assertThat(WriteAttempts.FIRST.decided(missing, EPOCH)).isEqualTo(new WriteAttempts.Verdict.Again(new WriteAttempts(false, EPOCH, missing)));
+        assertThat(WriteAttempts.FIRST.onApplyFailed(missing, EPOCH)).isEqualTo(new WriteAttempts.Verdict.Retry(new WriteAttempts(false, EPOCH, missing)));
     }
 
     @Test
     void aRefusedConnectionLeavesTheOutcomeDefinite() {
-        assertThat(WriteAttempts.FIRST.notConnected(BUSY).atDeadline("sg0")).isEqualTo(BUSY);
+        assertThat(WriteAttempts.FIRST.onConnectFailed(BUSY).deadlineError("sg0")).isEqualTo(BUSY);
     }
 
     @Test
-    void nothingTriedInTimeIsDefiniteToo() {
-        assertThat(WriteAttempts.FIRST.atDeadline("sg0")).isInstanceOf(LynseError.Unavailable.class);
+    void deadlineWithoutAnyAttemptIsDefinite() {
+        assertThat(WriteAttempts.FIRST.deadlineError("sg0")).isInstanceOf(LynseError.Unavailable.class);
     }
 }

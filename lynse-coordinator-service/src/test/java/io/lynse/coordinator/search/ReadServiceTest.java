@@ -15,19 +15,19 @@ class ReadServiceTest {
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
 
     @Test
-    void rowsWithLongNamesAreAskedForInSeveralCalls() {
+    void splitsLongTextIdsIntoSeveralCalls() {
         Ids ids = Ids.of(IntStream.range(0, 100).mapToObj(i -> RowId.of(i + "x".repeat(30_000))).toList());
         int[] rows = IntStream.range(20, 100).toArray();
 
-        List<Part> parts = ReadService.inMessages(new Part(SG0, rows), ids).toList();
+        List<Part> parts = ReadService.splitBySize(new Part(SG0, rows), ids).toList();
 
         assertThat(parts).hasSizeBetween(7, 8).allMatch(part -> part.group().equals(SG0));
         assertThat(parts.stream().flatMapToInt(part -> IntStream.of(part.rows())).toArray()).isEqualTo(rows);
     }
 
     @Test
-    void aFewNumbersAreOneCall() {
+    void sendsIntegerIdsInOneCall() {
         int[] rows = IntStream.range(0, 1000).toArray();
-        assertThat(ReadService.inMessages(new Part(SG0, rows), Ids.range(0, 1000))).singleElement().satisfies(part -> assertThat(part.rows()).isEqualTo(rows));
+        assertThat(ReadService.splitBySize(new Part(SG0, rows), Ids.range(0, 1000))).singleElement().satisfies(part -> assertThat(part.rows()).isEqualTo(rows));
     }
 }

@@ -52,26 +52,26 @@ class RowsMergeTest {
     }
 
     @Test
-    void rowsAreAnsweredInTheOrderAskedAndAsOftenAsAsked() {
+    void returnsRowsInRequestOrderIncludingDuplicates() {
         Rows a = packed(List.of(new Row(RowId.of(1), new OrderStamp(9, 0)), new Row(RowId.of(3), new OrderStamp(1, 0))));
         Rows b = packed(List.of(new Row(RowId.of("x"), new OrderStamp(5, 0))));
-        var asked = Ids.of(List.of(RowId.of("x"), RowId.of(3), RowId.of("x"), RowId.of(1)));
-        var all = (RowsMerge.Asked.All) RowsMerge.asked(List.of(a, b), asked, MEMORY);
-        assertThat(ids(all.rows())).isEqualTo(asked.toList());
+        var requested = Ids.of(List.of(RowId.of("x"), RowId.of(3), RowId.of("x"), RowId.of(1)));
+        var all = (RowsMerge.Lookup.All) RowsMerge.byIds(List.of(a, b), requested, MEMORY);
+        assertThat(ids(all.rows())).isEqualTo(requested.toList());
         for (int row = 0; row < 4; row++) {
-            assertThat(all.rows().vectors().row(row)).containsExactly(vector(asked.get(row)));
-            assertThat(Objects.requireNonNull(all.rows().fields().get(row)).toMap()).isEqualTo(Map.of("id", asked.get(row).toString()));
+            assertThat(all.rows().vectors().row(row)).containsExactly(vector(requested.get(row)));
+            assertThat(Objects.requireNonNull(all.rows().fields().get(row)).toMap()).isEqualTo(Map.of("id", requested.get(row).toString()));
         }
     }
 
     @Test
     void theFirstMissingIdIsNamed() {
         Rows a = packed(List.of(new Row(RowId.of(1), new OrderStamp(9, 0))));
-        assertThat(RowsMerge.asked(List.of(a), Ids.of(1, 7, 8), MEMORY)).isEqualTo(new RowsMerge.Asked.Missing(RowId.of(7)));
+        assertThat(RowsMerge.byIds(List.of(a), Ids.of(1, 7, 8), MEMORY)).isEqualTo(new RowsMerge.Lookup.Missing(RowId.of(7)));
     }
 
     @Test
-    void nothingMergesToNothing() {
+    void mergesEmptyResults() {
         Rows none = RowsMerge.head(Collections.nCopies(3, packed(List.of())), 5, MEMORY);
         assertThat(none.size()).isZero();
         assertThat(none.vectors().count()).isZero();

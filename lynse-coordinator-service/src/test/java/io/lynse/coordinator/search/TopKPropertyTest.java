@@ -33,7 +33,7 @@ class TopKPropertyTest {
 
     @ParameterizedTest(name = "lynse.seed={0}")
     @MethodSource("seeds")
-    void equalsTheNaiveMergeInWhateverOrderGroupsAnswer(long seed) {
+    void equalsTheNaiveMergeForAnyGroupOrder(long seed) {
         var random = new Random(seed);
         Metric metric = Metric.values()[random.nextInt(Metric.values().length)];
         int k = random.nextInt(12);

@@ -40,10 +40,10 @@ class CallErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void judges(String rule, Kind kind, Throwable failure, Class<? extends LynseError> expected) {
-        LynseError judged = CallErrors.judge(NODE, kind, failure);
-        assertThat(judged).isInstanceOf(expected);
-        if (!judged.equals(TYPED)) assertThat(judged.message()).contains("http://a:7638");
+    void classifiesFailure(String rule, Kind kind, Throwable failure, Class<? extends LynseError> expected) {
+        LynseError classified = CallErrors.classify(NODE, kind, failure);
+        assertThat(classified).isInstanceOf(expected);
+        if (!classified.equals(TYPED)) assertThat(classified.message()).contains("http://a:7638");
     }
 
     @Test
@@ -52,7 +52,7 @@ class CallErrorsTest {
         Throwable grpc = Status.RESOURCE_EXHAUSTED
                 .withDescription("gRPC message exceeds maximum size " + limit + ": 70000000").asRuntimeException();
         for (Throwable failure : List.of(grpc, unavailable(new FrameTooLargeException(70_000_000, limit)))) {
-            assertThat(CallErrors.judge(NODE, Kind.READ, failure))
+            assertThat(CallErrors.classify(NODE, Kind.READ, failure))
                     .isEqualTo(new LynseError.PayloadTooLarge(70_000_000, limit));
         }
     }
@@ -68,7 +68,7 @@ class CallErrorsTest {
 
     @ParameterizedTest
     @FieldSource("REASONS")
-    void tellsInPlainWordsWhyANodeWasNotReached(Throwable cause, String reason) {
+    void explainsWhyNodeIsUnreachable(Throwable cause, String reason) {
         assertThat(CallErrors.reason(Status.UNAVAILABLE.withDescription("io exception\nChannel Pipeline: [SslHandler#0]").withCause(cause))).isEqualTo(reason);
     }
 

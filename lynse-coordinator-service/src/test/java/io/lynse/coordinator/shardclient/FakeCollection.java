@@ -35,7 +35,7 @@ final class FakeCollection {
     private final Map<RowId, Row> rows = new LinkedHashMap<>();
     CollectionInfo info;
     IndexParameters parameters = IndexParameters.getDefaultInstance();
-    private long rowsEver;
+    private long totalRowsInserted;
 
     FakeCollection(CollectionInfo info) {
         this.info = info;
@@ -51,14 +51,14 @@ final class FakeCollection {
         }
         for (int row = 0; row < batch.count(); row++) {
             Row old = rows.get(ids.get(row));
-            if (old == null) rowsEver++;
+            if (old == null) totalRowsInserted++;
             Fields fields = batch.fields().get(row) == null && old != null ? old.fields() : batch.fields().get(row);
-            var stamp = old == null ? new OrderStamp(stampClock, batch.place(row)) : old.stamp();
+            var stamp = old == null ? new OrderStamp(stampClock, batch.position(row)) : old.stamp();
             rows.put(ids.get(row), new Row(batch.vectors().row(row), fields, stamp, false));
         }
     }
 
-    void mark(Ids ids, boolean deleted) {
+    void setTombstones(Ids ids, boolean deleted) {
         for (RowId id : ids.toList()) rows.computeIfPresent(id, (_, row) -> new Row(row.vector(), row.fields(), row.stamp(), deleted));
     }
 
@@ -72,7 +72,7 @@ final class FakeCollection {
         Metric metric = Objects.requireNonNullElse(options.metric(), info.metric());
         record Scored(RowId id, Row row, float score) {}
         List<Scored> best = rows.entrySet().stream()
-                .filter(entry -> !entry.getValue().deleted() && (options.where() == null || has(entry.getKey(), options.where())))
+                .filter(entry -> !entry.getValue().deleted() && (options.where() == null || hasField(entry.getKey(), options.where())))
                 .map(entry -> new Scored(entry.getKey(), entry.getValue(), score(metric, query, entry.getValue().vector())))
                 .sorted(((Comparator<Scored>) (a, b) -> metric.compareScores(a.score(), b.score())).thenComparing(Scored::id, RowId.ORDER))
                 .limit(options.k())
@@ -85,7 +85,7 @@ final class FakeCollection {
     }
 
     /** Filters are not parsed here. A condition is a field name, and matches the rows that have that field. */
-    private boolean has(RowId id, Condition name) {
+    private boolean hasField(RowId id, Condition name) {
         Fields fields = row(id).fields();
         return fields != null && fields.toMap().containsKey(name.text());
     }
@@ -106,7 +106,7 @@ final class FakeCollection {
             case RowSelection.Head(int n) -> byStamp.stream().limit(n).toList();
             case RowSelection.Tail(int n) -> byStamp.subList(Math.max(0, byStamp.size() - n), byStamp.size());
             case RowSelection.Deleted() -> byStamp.stream().filter(id -> row(id).deleted()).toList();
-            case RowSelection.Where(Condition name) -> byStamp.stream().filter(id -> has(id, name)).toList();
+            case RowSelection.Where(Condition name) -> byStamp.stream().filter(id -> hasField(id, name)).toList();
         };
         var fields = new ArrayList<@Nullable Fields>();
         chosen.forEach(id -> fields.add(row(id).fields()));
@@ -129,7 +129,7 @@ final class FakeCollection {
                 rows.size(),
                 rows.values().stream().filter(Row::deleted).count(),
                 largest,
-                rowsEver,
+                totalRowsInserted,
                 rows.keySet().stream().anyMatch(RowId.TextId.class::isInstance),
                 names.distinct().sorted().toList(),
                 "/data/" + info.name());
@@ -139,7 +139,7 @@ final class FakeCollection {
         return stats().holdsTextIds();
     }
 
-    static CollectionInfo described(CollectionInfo info, @Nullable String description) {
+    static CollectionInfo withDescription(CollectionInfo info, @Nullable String description) {
         return new CollectionInfo(info.id(), info.name(), info.dimension(), info.elementType(), description, info.indexMode());
     }
 

@@ -18,9 +18,9 @@ final class FakeMembership {
     private String clusterId = "";
     private String group = "";
     private boolean primary;
-    private long seen;
-    private long led;
-    private long leading;
+    private long seenEpoch;
+    private long ledEpoch;
+    private long leadingEpoch;
     private long lease; // the latest lease epoch received
     private int minActiveMembers; // from the latest assignment
 
@@ -38,56 +38,56 @@ final class FakeMembership {
     }
 
     void restart() {
-        leading = 0;
+        leadingEpoch = 0;
     }
 
     void wipe(String newNodeId) {
         nodeId = newNodeId;
         clusterId = "";
         group = "";
-        seen = 0;
-        led = 0;
-        leading = 0;
+        seenEpoch = 0;
+        ledEpoch = 0;
+        leadingEpoch = 0;
     }
 
-    void joinedElsewhere(String cluster) {
+    void joinOtherCluster(String cluster) {
         clusterId = cluster;
         group = "other";
     }
 
-    void metLeader(LeaseEpoch later) {
-        lease = later.value();
+    void observeLease(LeaseEpoch leaseEpoch) {
+        lease = leaseEpoch.value();
     }
 
     /** Applies the probe's assignment, if any, and returns the node's status without the storage statistics. */
-    ProbeReply.Builder see(ProbeRequest request) {
-        String trouble = follow(request);
+    ProbeReply.Builder handleProbe(ProbeRequest request) {
+        String trouble = applyAssignment(request);
         return ProbeReply.newBuilder()
                 .setNodeId(nodeId)
                 .setVersion("fake")
                 .setClusterId(clusterId)
                 .setGroup(group)
-                .setSeenEpoch(seen)
-                .setLedEpoch(led)
-                .setCanLead(trouble.isEmpty() && primary && leading == seen && leading > 0)
+                .setSeenEpoch(seenEpoch)
+                .setLedEpoch(ledEpoch)
+                .setCanLead(trouble.isEmpty() && primary && leadingEpoch == seenEpoch && leadingEpoch > 0)
                 .setRole(clusterId.isEmpty() ? "standalone" : primary ? "primary" : "replica")
                 .setTrouble(trouble);
     }
 
-    private String follow(ProbeRequest request) {
+    private String applyAssignment(ProbeRequest request) {
         if (!request.hasView()) return "";
         var view = request.getView();
         if (!clusterId.isEmpty() && !clusterId.equals(view.getClusterId())) return "this node belongs to cluster " + clusterId;
-        if (view.getPrimaryEpoch() < seen) return "";
+        if (view.getPrimaryEpoch() < seenEpoch) return "";
         clusterId = view.getClusterId();
         group = view.getGroup();
-        seen = view.getPrimaryEpoch();
+        seenEpoch = view.getPrimaryEpoch();
         minActiveMembers = view.getMinActiveMembers();
         String expected = view.getPrimary().getNodeId();
         primary = view.getPrimary().getUri().equals(uri) && (expected.isEmpty() || expected.equals(nodeId));
-        if (!primary) leading = 0;
-        else if (seen > led) leading = led = seen;
-        return primary && leading == 0 ? "the node restarted and must be promoted again" : "";
+        if (!primary) leadingEpoch = 0;
+        else if (seenEpoch > ledEpoch) leadingEpoch = ledEpoch = seenEpoch;
+        return primary && leadingEpoch == 0 ? "the node restarted and must be promoted again" : "";
     }
 
     void check(ReadFence fence) {
@@ -97,16 +97,16 @@ final class FakeMembership {
     void check(Fence fence) {
         var id = new ShardGroupId(fence.getGroup());
         if (!fence.getGroup().equals(group) || !primary) throw new LynseException(new LynseError.NotPrimary(id, "not here"));
-        if (fence.getPrimaryEpoch() < seen) throw new LynseException(new LynseError.StaleEpoch(new Epoch(fence.getPrimaryEpoch()), new Epoch(seen)));
-        if (fence.getPrimaryEpoch() > seen) throw new LynseException(new LynseError.NotPrimary(id, "not adopted yet"));
+        if (fence.getPrimaryEpoch() < seenEpoch) throw new LynseException(new LynseError.StaleEpoch(new Epoch(fence.getPrimaryEpoch()), new Epoch(seenEpoch)));
+        if (fence.getPrimaryEpoch() > seenEpoch) throw new LynseException(new LynseError.NotPrimary(id, "not adopted yet"));
         if (!fence.hasUnderLease()) return;
         if (fence.getUnderLease() < lease) throw new LynseException(new LynseError.Conflict("lease " + fence.getUnderLease() + " was followed by lease " + lease));
         lease = fence.getUnderLease();
     }
 
     /** Like {@link #check}, but for a write. */
-    void checkLeading(Fence fence) {
+    void checkCanWrite(Fence fence) {
         check(fence);
-        if (leading != seen) throw new LynseException(new LynseError.NotPrimary(group(), "it was restarted"));
+        if (leadingEpoch != seenEpoch) throw new LynseException(new LynseError.NotPrimary(group(), "it was restarted"));
     }
 }

@@ -15,7 +15,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 import io.lynse.wire.Wire;
@@ -53,22 +53,22 @@ import org.jspecify.annotations.Nullable;
 public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoCloseable {
 
     /** The fault to inject into subsequent writes. A hanging shard does not respond to reads either. */
-    public enum Mood { NORMAL, REFUSES_BEFORE, HAS_NO_ROOM, BREAKS_AFTER, HANGS }
+    public enum Fault { NONE, REJECTS_BEFORE_WRITE, OVERLOADED, DISCONNECTS_AFTER_WRITE, HANGS }
 
     private final String uri;
     private final FakeStore store = new FakeStore();
     private @Nullable Server server;
-    private Mood mood = Mood.NORMAL;
+    private Fault fault = Fault.NONE;
     private final FakeMembership membership;
     private long largestCollection;
-    private CopyState copy = CopyState.WHOLE;
+    private DataIntegrity dataIntegrity = DataIntegrity.WHOLE;
     private IndexReport index = IndexReport.getDefaultInstance();
-    private int indexQuestions;
-    private volatile RowsSender rowsSender = FakeShard::whole;
+    private int indexRequestCount;
+    private volatile RowsSender rowsSender = FakeShard::sendInOneChunk;
 
     /** Controls how the response to a row read is streamed. */
     public interface RowsSender {
-        void send(ByteString answer, StreamObserver<Chunk> reply);
+        void send(ByteString response, StreamObserver<Chunk> reply);
     }
 
     public FakeShard(String uri, String nodeId) {
@@ -102,16 +102,16 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     public synchronized void wipe(String newNodeId) {
         membership.wipe(newNodeId);
-        store.forgetCollections();
+        store.clearCollections();
     }
 
     /** Sets the data integrity state that probes report. */
-    public synchronized void copy(CopyState said) {
-        copy = said;
+    public synchronized void dataIntegrity(DataIntegrity state) {
+        dataIntegrity = state;
     }
 
-    public synchronized void joinedElsewhere(String cluster) {
-        membership.joinedElsewhere(cluster);
+    public synchronized void joinOtherCluster(String cluster) {
+        membership.joinOtherCluster(cluster);
     }
 
     /** Returns the value from the latest assignment. */
@@ -124,27 +124,27 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         index = IndexReport.newBuilder().setBuilding(building).setFailed(failed).setState(state).build();
     }
 
-    public synchronized int indexQuestions() {
-        return indexQuestions;
+    public synchronized int indexRequestCount() {
+        return indexRequestCount;
     }
 
-    public void sendRows(RowsSender next) {
+    public void setRowsSender(RowsSender next) {
         rowsSender = next;
     }
 
     /** The default sender: sends the response in a single chunk. */
-    public static void whole(ByteString answer, StreamObserver<Chunk> reply) {
-        reply.onNext(Chunk.newBuilder().setData(answer).build());
+    public static void sendInOneChunk(ByteString response, StreamObserver<Chunk> reply) {
+        reply.onNext(Chunk.newBuilder().setData(response).build());
         reply.onCompleted();
     }
 
     /** Sets the largest collection id that probes report, regardless of the stored collections. */
-    public synchronized void claimCollection(long id) {
+    public synchronized void reportLargestCollectionId(long id) {
         largestCollection = id;
     }
 
-    public synchronized void feel(Mood next) {
-        mood = next;
+    public synchronized void injectFault(Fault next) {
+        fault = next;
     }
 
     public synchronized long rows(CollectionId id) {
@@ -163,13 +163,13 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         return store.collections().stream().map(collection -> collection.info.name().toString()).toList();
     }
 
-    public synchronized void forgetCollections() {
-        store.forgetCollections();
+    public synchronized void clearCollections() {
+        store.clearCollections();
     }
 
     /** Rejects all future attempts to create this collection. */
-    public synchronized void refuses(CollectionName collection) {
-        store.refuses(collection);
+    public synchronized void rejectCreationOf(CollectionName collection) {
+        store.rejectCreationOf(collection);
     }
 
     public synchronized void setLargestStamp(long stamp) {
@@ -183,12 +183,12 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     @Override
     public synchronized void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
-        answer(reply, () -> membership.see(request)
+        respond(reply, () -> membership.handleProbe(request)
                 .setLastLsn(store.lsn())
                 .setCommittedLsn(store.lsn())
                 .setLargestStamp(store.largestStamp())
                 .setLargestCollectionId(largestCollection)
-                .setCopy(copy.text())
+                .setCopy(dataIntegrity.text())
                 .build());
     }
 
@@ -209,34 +209,34 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
             @Override
             public void onCompleted() {
-                if (!hangs()) answer(reply, () -> append(header, body));
+                if (!hangs()) respond(reply, () -> append(header, body));
             }
         };
     }
 
     private synchronized boolean hangs() {
-        return mood == Mood.HANGS;
+        return fault == Fault.HANGS;
     }
 
     private synchronized WriteReply append(WriteHeader header, ByteString body) {
-        if (mood == Mood.REFUSES_BEFORE) throw new LynseException(new LynseError.NotPrimary(membership.group(), "injected rejection"));
-        if (mood == Mood.HAS_NO_ROOM) throw new LynseException(new LynseError.Overloaded("no room", Duration.ofSeconds(1)));
-        membership.checkLeading(header.getFence());
+        if (fault == Fault.REJECTS_BEFORE_WRITE) throw new LynseException(new LynseError.NotPrimary(membership.group(), "injected rejection"));
+        if (fault == Fault.OVERLOADED) throw new LynseException(new LynseError.Overloaded("no room", Duration.ofSeconds(1)));
+        membership.checkCanWrite(header.getFence());
         if (header.getEntryBytes() != body.size()) throw new LynseException(new LynseError.Internal("entry is truncated"));
         WriteReply done = store.append(EntryType.forNumber(header.getEntryType()), body);
-        if (mood == Mood.BREAKS_AFTER) throw Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException();
+        if (fault == Fault.DISCONNECTS_AFTER_WRITE) throw Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException();
         return done;
     }
 
     /** Simulates a call from another coordinator that holds the given lease. */
-    public synchronized void metLeader(LeaseEpoch later) {
-        membership.metLeader(later);
+    public synchronized void observeLease(LeaseEpoch leaseEpoch) {
+        membership.observeLease(leaseEpoch);
     }
 
     @Override
     public synchronized void search(SearchRequest request, StreamObserver<SearchReply> reply) {
         if (hangs()) return;
-        answer(reply, () -> {
+        respond(reply, () -> {
             membership.check(request.getFence());
             FakeCollection collection = store.collection(request.getOptions().getCollectionId());
             return SearchReply.newBuilder()
@@ -261,7 +261,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
             @Override
             public void onCompleted() {
-                if (!hangs()) answer(reply, () -> Chunk.newBuilder().setData(batch(body).toByteString()).build());
+                if (!hangs()) respond(reply, () -> Chunk.newBuilder().setData(batch(body).toByteString()).build());
             }
         };
     }
@@ -278,8 +278,8 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
                 out.addResults(Wire.hits(collection.search(queries.row(query), Wire.options(request.getOptions()))));
             }
             return out.build();
-        } catch (InvalidProtocolBufferException garbled) {
-            throw new LynseException(new LynseError.Internal("malformed request"), garbled);
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new LynseException(new LynseError.Internal("malformed request"), malformed);
         }
     }
 
@@ -289,8 +289,8 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         ByteString rows;
         try {
             rows = rows(request);
-        } catch (LynseException refused) {
-            reply.onError(GrpcErrors.toGrpc(refused.error()));
+        } catch (LynseException rejected) {
+            reply.onError(GrpcErrors.toGrpc(rejected.error()));
             return;
         }
         rowsSender.send(rows, reply); // outside the lock, because the sender may block
@@ -306,7 +306,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     @Override
     public synchronized void describeCollection(DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
         if (hangs()) return;
-        answer(reply, () -> {
+        respond(reply, () -> {
             membership.check(request.getFence());
             return Wire.state(store.collection(request.getCollectionId()).stats());
         });
@@ -314,17 +314,17 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     @Override
     public synchronized void awaitIndex(AwaitIndexRequest request, StreamObserver<IndexReport> reply) {
-        answer(reply, () -> {
+        respond(reply, () -> {
             membership.check(request.getFence());
             store.collection(request.getCollectionId());
-            indexQuestions++;
+            indexRequestCount++;
             return index;
         });
     }
 
     @Override
     public synchronized void listCollections(ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
-        answer(reply, () -> {
+        respond(reply, () -> {
             membership.check(request.getFence());
             return ListCollectionsReply.newBuilder()
                     .addAllDatabases(store.databases())
@@ -336,13 +336,13 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     @Override
     public synchronized void checkpoint(CheckpointRequest request, StreamObserver<CheckpointReply> reply) {
-        answer(reply, () -> {
+        respond(reply, () -> {
             membership.check(request.getFence());
             return CheckpointReply.newBuilder().setFoldedLsn(store.lsn()).build();
         });
     }
 
-    private static <T> void answer(StreamObserver<T> reply, Supplier<T> work) {
+    private static <T> void respond(StreamObserver<T> reply, Supplier<T> work) {
         T value;
         try {
             value = Objects.requireNonNull(work.get());

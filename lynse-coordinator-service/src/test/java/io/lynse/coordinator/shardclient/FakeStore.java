@@ -36,15 +36,15 @@ import java.util.TreeSet;
 /** The in-memory data of one shard group: databases, collections with their rows, and cached results by write id. Entries are applied as on a real node. */
 final class FakeStore {
 
-    private record Remembered(long digest, WriteReply reply) {}
+    private record CachedResult(long digest, WriteReply reply) {}
 
     private record Request(ByteString writeId, long digest) {}
 
     private final TreeSet<String> databases = new TreeSet<>();
     private final Map<Long, FakeCollection> collections = new TreeMap<>();
     private final List<byte[]> writeIds = new ArrayList<>();
-    private final Map<ByteString, Remembered> remembered = new HashMap<>();
-    private final Set<CollectionName> refused = new HashSet<>();
+    private final Map<ByteString, CachedResult> cachedResults = new HashMap<>();
+    private final Set<CollectionName> rejectedCollections = new HashSet<>();
     private long lsn;
     private long largestStamp;
 
@@ -60,8 +60,8 @@ final class FakeStore {
         largestStamp = stamp;
     }
 
-    void refuses(CollectionName collection) {
-        refused.add(collection);
+    void rejectCreationOf(CollectionName collection) {
+        rejectedCollections.add(collection);
     }
 
     Set<String> databases() {
@@ -82,7 +82,7 @@ final class FakeStore {
         return collection == null ? -1 : collection.stats().rows();
     }
 
-    void forgetCollections() {
+    void clearCollections() {
         collections.clear();
         databases.clear();
     }
@@ -90,23 +90,23 @@ final class FakeStore {
     WriteReply append(EntryType type, ByteString body) {
         try {
             Request request = request(type, body);
-            Remembered before = remembered.get(request.writeId());
-            if (before != null) {
-                if (before.digest() != request.digest()) throw new LynseException(new LynseError.KeyReused());
-                return before.reply();
+            CachedResult cached = cachedResults.get(request.writeId());
+            if (cached != null) {
+                if (cached.digest() != request.digest()) throw new LynseException(new LynseError.KeyReused());
+                return cached.reply();
             }
             WriteReply.Builder out = WriteReply.newBuilder().setLsn(++lsn);
-            boolean tooEarly = false;
+            boolean targetMissing = false;
             try {
                 apply(type, body, out);
-            } catch (LynseException refused) {
-                out.setRefused(ErrorWire.detail(refused.error()));
-                tooEarly = refused.error() instanceof LynseError.NotFound;
+            } catch (LynseException rejection) {
+                out.setRefused(ErrorWire.detail(rejection.error()));
+                targetMissing = rejection.error() instanceof LynseError.NotFound;
             }
-            if (!request.writeId().isEmpty() && !tooEarly) remembered.put(request.writeId(), new Remembered(request.digest(), out.build()));
+            if (!request.writeId().isEmpty() && !targetMissing) cachedResults.put(request.writeId(), new CachedResult(request.digest(), out.build()));
             return out.build();
-        } catch (InvalidProtocolBufferException garbled) {
-            throw new LynseException(new LynseError.Internal("malformed entry"), garbled);
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new LynseException(new LynseError.Internal("malformed entry"), malformed);
         }
     }
 
@@ -130,7 +130,7 @@ final class FakeStore {
             }
             case CREATE_COLLECTION -> create(CreateCollection.parseFrom(body));
             case DROP_COLLECTION -> {
-                if (collections.remove(DropCollection.parseFrom(body).getCollectionId()) == null) throw missing(DropCollection.parseFrom(body).getCollectionId());
+                if (collections.remove(DropCollection.parseFrom(body).getCollectionId()) == null) throw collectionNotFound(DropCollection.parseFrom(body).getCollectionId());
             }
             case UPDATE_COLLECTION -> update(UpdateCollection.parseFrom(body));
             case WRITE_ROWS -> {
@@ -141,7 +141,7 @@ final class FakeStore {
             }
             case MARK_ROWS -> {
                 var mark = MarkRows.parseFrom(body);
-                collection(mark.getCollectionId()).mark(Wire.ids(mark.getIds()), mark.getDeleted());
+                collection(mark.getCollectionId()).setTombstones(Wire.ids(mark.getIds()), mark.getDeleted());
             }
             case CLAIM_KEY -> {
                 var claim = ClaimKey.parseFrom(body);
@@ -155,7 +155,7 @@ final class FakeStore {
     private void create(CreateCollection create) {
         if (!databases.contains(create.getDatabase())) throw new LynseException(new LynseError.NotFound("database", create.getDatabase()));
         var name = new CollectionName(create.getDatabase(), create.getCollection());
-        if (refused.contains(name)) throw new LynseException(LynseError.invalid("dim", "told to refuse " + name));
+        if (rejectedCollections.contains(name)) throw new LynseException(LynseError.invalid("dim", "told to refuse " + name));
         if (collections.containsKey(create.getCollectionId())) throw new LynseException(new LynseError.AlreadyExists("collection", create.getCollection()));
         collections.put(create.getCollectionId(), new FakeCollection(new CollectionInfo(
                 new CollectionId(create.getCollectionId()),
@@ -169,7 +169,7 @@ final class FakeStore {
 
     private void update(UpdateCollection update) {
         FakeCollection collection = collection(update.getCollectionId());
-        if (update.hasDescription()) collection.info = FakeCollection.described(collection.info, update.getDescription());
+        if (update.hasDescription()) collection.info = FakeCollection.withDescription(collection.info, update.getDescription());
         if (!update.hasIndex()) return;
         collection.parameters = update.getIndex().getParameters();
         CollectionInfo old = collection.info;
@@ -180,11 +180,11 @@ final class FakeStore {
 
     FakeCollection collection(long id) {
         FakeCollection found = collections.get(id);
-        if (found == null) throw missing(id);
+        if (found == null) throw collectionNotFound(id);
         return found;
     }
 
-    private static LynseException missing(long id) {
+    private static LynseException collectionNotFound(long id) {
         return new LynseException(new LynseError.NotFound("collection", Long.toString(id)));
     }
 }

@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 class ShardClientsTest {
 
     private static final String NODE = "http://a:1";
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** In an idle cluster, a second can pass before the next call to a node. */
     @Test
-    void tellsAtOnceThatAConnectionHasEnded() {
+    void reportsLostConnectionImmediately() {
         var lost = new CopyOnWriteArrayList<String>();
-        try (var clients = ShardClients.over(FakeShard::channel)) {
-            clients.whenLost(lost::add);
+        try (var clients = ShardClients.overChannels(FakeShard::channel)) {
+            clients.onConnectionLost(lost::add);
             // Retry, because such a short-lived connection may close before the listener has seen it open.
-            await().atMost(LONG).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 try (var _ = new FakeShard(NODE, "node-a")) {
-                    await().atMost(LONG).until(() -> clients.at(NODE).probe(Deadline.after(LONG)) instanceof ProbeOutcome.Answered);
+                    await().atMost(TIMEOUT).until(() -> clients.at(NODE).probe(Deadline.after(TIMEOUT)) instanceof ProbeOutcome.Responded);
                 }
                 return lost.size() >= 2;
             });

@@ -3,7 +3,7 @@ package io.lynse.coordinator.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.coordinator.metadata.MemoryAuthority;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
@@ -28,17 +28,17 @@ import org.junit.jupiter.api.Test;
 class IdBlocksTest {
 
     private static final CollectionId DOCS = new CollectionId(1);
-    private static final Deadline SOON = Deadline.after(Duration.ofMinutes(1));
+    private static final Deadline DEADLINE = Deadline.after(Duration.ofMinutes(1));
 
-    private MemoryAuthority authority = new MemoryAuthority(ClusterImage.initial("c", 4, Durability.DEFAULT, List.of(
+    private InMemoryAuthority authority = new InMemoryAuthority(ClusterImage.initial("c", 4, Durability.DEFAULT, List.of(
             new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of()))));
     private IdBlocks blocks = new IdBlocks(authority);
-    private int asked;
+    private int floorLookups;
 
     @BeforeEach
     void declare() {
-        authority.propose(new Command.CreateDatabase("db"), SOON);
-        authority.propose(new Command.DeclareCollection(new CollectionName("db", "docs"), new CollectionSpec(0, ElementType.FLOAT32, null), null), SOON);
+        authority.propose(new Command.CreateDatabase("db"), DEADLINE);
+        authority.propose(new Command.DeclareCollection(new CollectionName("db", "docs"), new CollectionSpec(0, ElementType.FLOAT32, null), null), DEADLINE);
     }
 
     @Test
@@ -48,11 +48,11 @@ class IdBlocksTest {
         assertThat(take(1)).isEqualTo(new Ids.Range(5, 1));
         assertThat(take(1000)).isEqualTo(new Ids.Range(6, 1000));
         assertThat(take(1)).isEqualTo(new Ids.Range(1006, 1));
-        assertThat(asked).isEqualTo(1);
+        assertThat(floorLookups).isEqualTo(1);
     }
 
     @Test
-    void theFirstBlockStartsAboveWhatIsStored() {
+    void firstBlockStartsAboveStoredIds() {
         assertThat(take(2, 7)).isEqualTo(new Ids.Range(7, 2));
     }
 
@@ -70,46 +70,46 @@ class IdBlocksTest {
     }
 
     @Test
-    void afterACollisionTheGroupsAreAskedAgain() {
+    void looksUpFloorAgainAfterCollision() {
         take(2, 0);
-        blocks.forget(DOCS);
+        blocks.invalidate(DOCS);
         assertThat(take(2, 50)).isEqualTo(new Ids.Range(50, 2));
-        assertThat(asked).isEqualTo(2);
+        assertThat(floorLookups).isEqualTo(2);
     }
 
     @Test
-    void aBlockThatAnotherCoordinatorCutShortIsLeftBehind() {
+    void skipsIdsAllocatedByAnotherCoordinator() {
         take(2);
-        authority.propose(new Command.AllocateIds(DOCS, 10, 0), SOON);
+        authority.propose(new Command.AllocateIds(DOCS, 10, 0), DEADLINE);
         assertThat(take(3)).isEqualTo(new Ids.Range(12, 3));
     }
 
     /** While the metadata is unavailable, each queued request would wait several seconds in turn. */
     @Test
-    void whoWaitsForHisTurnGivesUpInTime() throws Exception {
-        var begun = new CountDownLatch(1);
-        var over = new CountDownLatch(1);
+    void queuedRequestTimesOutAtItsDeadline() throws Exception {
+        var started = new CountDownLatch(1);
+        var release = new CountDownLatch(1);
         Thread first = Thread.ofVirtual().start(() -> blocks.take(DOCS, 1, () -> {
-            begun.countDown();
-            await(over);
+            started.countDown();
+            await(release);
             return 0;
-        }, SOON));
-        begun.await();
+        }, DEADLINE));
+        started.await();
         assertThatThrownBy(() -> blocks.take(DOCS, 1, () -> 0, Deadline.after(Duration.ofMillis(20))))
                 .isInstanceOfSatisfying(LynseException.class, late -> assertThat(late.error()).isInstanceOf(LynseError.Unavailable.class));
-        over.countDown();
+        release.countDown();
         first.join();
     }
 
     /** Otherwise a coordinator would keep state for every collection that ever existed. */
     @Test
-    void whatWasDroppedIsForgottenWhenAnotherCollectionIsWrittenTo() {
+    void evictsDroppedCollectionOnNextAllocation() {
         take(2);
-        authority.propose(new Command.DropCollection(new CollectionName("db", "docs")), SOON);
-        authority.propose(new Command.DeclareCollection(new CollectionName("db", "more"), new CollectionSpec(0, ElementType.FLOAT32, null), null), SOON);
-        assertThat(blocks.take(new CollectionId(2), 1, () -> 0, SOON)).isEqualTo(new Ids.Range(0, 1));
+        authority.propose(new Command.DropCollection(new CollectionName("db", "docs")), DEADLINE);
+        authority.propose(new Command.DeclareCollection(new CollectionName("db", "more"), new CollectionSpec(0, ElementType.FLOAT32, null), null), DEADLINE);
+        assertThat(blocks.take(new CollectionId(2), 1, () -> 0, DEADLINE)).isEqualTo(new Ids.Range(0, 1));
         assertThatThrownBy(() -> take(1)).isInstanceOf(LynseException.class);
-        assertThat(asked).as("the floor is looked up again").isEqualTo(2);
+        assertThat(floorLookups).as("the floor is looked up again").isEqualTo(2);
     }
 
     private Ids.Range take(int count) {
@@ -118,9 +118,9 @@ class IdBlocksTest {
 
     private Ids.Range take(int count, long floor) {
         return blocks.take(DOCS, count, () -> {
-            asked++;
+            floorLookups++;
             return floor;
-        }, SOON);
+        }, DEADLINE);
     }
 
     private List<Command.AllocateIds> allocations() {

@@ -15,14 +15,14 @@ import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
-import io.lynse.storage.entry.Applied.CollectionChanged;
-import io.lynse.storage.entry.Applied.DatabaseChanged;
-import io.lynse.storage.entry.Applied.KeyClaimed;
-import io.lynse.storage.entry.Applied.Refused;
-import io.lynse.storage.entry.Applied.Result;
-import io.lynse.storage.entry.Applied.RowsCompacted;
-import io.lynse.storage.entry.Applied.RowsMarked;
-import io.lynse.storage.entry.Applied.RowsWritten;
+import io.lynse.storage.entry.ApplyResult.CollectionChanged;
+import io.lynse.storage.entry.ApplyResult.DatabaseChanged;
+import io.lynse.storage.entry.ApplyResult.KeyClaimed;
+import io.lynse.storage.entry.ApplyResult.Rejected;
+import io.lynse.storage.entry.ApplyResult.Result;
+import io.lynse.storage.entry.ApplyResult.RowsCompacted;
+import io.lynse.storage.entry.ApplyResult.RowsMarked;
+import io.lynse.storage.entry.ApplyResult.RowsWritten;
 
 /**
  * Applies entries to the catalog and to the vector collections. Only the apply thread changes them; any thread may read
@@ -43,53 +43,53 @@ public final class CollectionUpdates {
     }
 
     /** Applies an entry that the catalog already includes. Only its collection may lack it. */
-    public Result reapply(Lsn lsn, Entry entry) {
+    public Result reapply(Lsn lsn, VectorOperation entry) {
         return switch (entry) {
-            case Entry.WriteRows _, Entry.MarkRows _, Entry.Compact _ -> apply(lsn, entry);
-            case Entry.CreateDatabase _, Entry.DropDatabase _, Entry.CreateCollection _, Entry.DropCollection _,
-                    Entry.UpdateCollection _, Entry.ClaimKey _, Entry.SumRows _, Entry.Malformed _ -> new DatabaseChanged();
+            case VectorOperation.WriteRows _, VectorOperation.MarkRows _, VectorOperation.Compact _ -> apply(lsn, entry);
+            case VectorOperation.CreateDatabase _, VectorOperation.DropDatabase _, VectorOperation.CreateCollection _, VectorOperation.DropCollection _,
+                    VectorOperation.UpdateCollection _, VectorOperation.ClaimKey _, VectorOperation.ComputeChecksum _, VectorOperation.Malformed _ -> new DatabaseChanged();
         };
     }
 
-    public Result apply(Lsn lsn, Entry entry) {
+    public Result apply(Lsn lsn, VectorOperation entry) {
         try {
             return switch (entry) {
-                case Entry.WriteRows(var id, var batch, var clock) -> write(lsn, id, batch, clock);
-                case Entry.MarkRows(var id, var ids, var deleted) -> {
+                case VectorOperation.WriteRows(var id, var batch, var clock) -> write(lsn, id, batch, clock);
+                case VectorOperation.MarkRows(var id, var ids, var deleted) -> {
                     Collection collection = collections.get(id);
-                    if (!collection.holds(lsn)) collection.mark(lsn, ids, deleted);
+                    if (!collection.hasApplied(lsn)) collection.setTombstones(lsn, ids, deleted);
                     yield new RowsMarked();
                 }
-                case Entry.Compact(var id) -> {
+                case VectorOperation.Compact(var id) -> {
                     Collection collection = collections.get(id);
-                    yield new RowsCompacted(collection.holds(lsn) ? 0 : collection.compact(lsn));
+                    yield new RowsCompacted(collection.hasApplied(lsn) ? 0 : collection.compact(lsn));
                 }
-                case Entry.ClaimKey(var ids) -> new KeyClaimed(ids);
-                case Entry.SumRows() -> new DatabaseChanged(); // A checksum entry changes no state.
-                case Entry.Malformed(var error) -> new Refused(error);
-                case Entry.CreateDatabase(var database) -> createDatabase(database);
-                case Entry.DropDatabase(var database, long below) -> dropDatabase(lsn, database, below);
-                case Entry.CreateCollection create -> createCollection(lsn, create);
-                case Entry.DropCollection(var id) -> dropCollection(lsn, id);
-                case Entry.UpdateCollection update -> updateCollection(update);
+                case VectorOperation.ClaimKey(var ids) -> new KeyClaimed(ids);
+                case VectorOperation.ComputeChecksum() -> new DatabaseChanged(); // A checksum entry changes no state.
+                case VectorOperation.Malformed(var error) -> new Rejected(error);
+                case VectorOperation.CreateDatabase(var database) -> createDatabase(database);
+                case VectorOperation.DropDatabase(var database, long idLimit) -> dropDatabase(lsn, database, idLimit);
+                case VectorOperation.CreateCollection create -> createCollection(lsn, create);
+                case VectorOperation.DropCollection(var id) -> dropCollection(lsn, id);
+                case VectorOperation.UpdateCollection update -> updateCollection(update);
             };
         } catch (LynseException refused) {
             if (refused.getCause() instanceof CollectionUnavailableException unavailable) throw unavailable;
-            return new Refused(refused.error());
+            return new Rejected(refused.error());
         }
     }
 
     private Result write(Lsn lsn, CollectionId id, RowBatch batch, long clock) {
         CollectionRecord record = record(id);
         Collection collection = collections.get(id);
-        if (collection.holds(lsn)) return new RowsWritten(Ids.NONE);
+        if (collection.hasApplied(lsn)) return new RowsWritten(Ids.NONE);
         int dimension = record.dimensionAt(lsn);
-        int given = batch.vectors().dimension();
-        if (batch.count() > 0 && dimension > 0 && given != dimension) {
-            throw refused("vectors", "Dimension mismatch: expected " + dimension + ", got " + given);
+        int batchDimension = batch.vectors().dimension();
+        if (batch.count() > 0 && dimension > 0 && batchDimension != dimension) {
+            throw refused("vectors", "Dimension mismatch: expected " + dimension + ", got " + batchDimension);
         }
         var ids = collection.write(lsn, batch, clock);
-        if (batch.count() > 0 && record.info().dimension() == 0) catalog = catalog.with(record.withDimension(given, lsn));
+        if (batch.count() > 0 && record.info().dimension() == 0) catalog = catalog.with(record.withDimension(batchDimension, lsn));
         return new RowsWritten(ids);
     }
 
@@ -98,16 +98,16 @@ public final class CollectionUpdates {
         return new DatabaseChanged();
     }
 
-    private Result dropDatabase(Lsn lsn, String database, long below) {
+    private Result dropDatabase(Lsn lsn, String database, long idLimit) {
         for (CollectionInfo info : catalog.collections(database)) {
-            if (info.id().value() < below) dropCollection(lsn, info.id());
+            if (info.id().value() < idLimit) dropCollection(lsn, info.id());
         }
         boolean emptied = catalog.hasDatabase(database) && catalog.collections(database).isEmpty();
         if (emptied) catalog = catalog.withoutDatabase(database);
         return new DatabaseChanged();
     }
 
-    private Result createCollection(Lsn lsn, Entry.CreateCollection create) {
+    private Result createCollection(Lsn lsn, VectorOperation.CreateCollection create) {
         CollectionName name = create.name();
         if (!catalog.hasDatabase(name.database())) throw new LynseException(new LynseError.NotFound("database", name.database()));
         CollectionId id = create.id() != null ? create.id() : new CollectionId(catalog.nextId());
@@ -118,7 +118,7 @@ public final class CollectionUpdates {
             throw new LynseException(new LynseError.Conflict("collection id " + id + " is already assigned to another collection"));
         }
         if (catalog.find(name).isPresent()) throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
-        create.spec().requirePossible();
+        create.spec().requireValid();
         var info = new CollectionInfo(
                 id, name, create.spec().dimension(), create.spec().elementType(), create.spec().description(), create.mode());
         var record = new CollectionRecord(info, create.parameters(), lsn, Lsn.NONE);
@@ -134,10 +134,10 @@ public final class CollectionUpdates {
         return new DatabaseChanged();
     }
 
-    private Result updateCollection(Entry.UpdateCollection update) {
+    private Result updateCollection(VectorOperation.UpdateCollection update) {
         CollectionRecord record = record(update.id());
         if (update.description() != null) record = record.withDescription(update.description());
-        Entry.IndexChange index = update.index();
+        VectorOperation.IndexChange index = update.index();
         if (index != null) {
             IndexMode mode = index.mode();
             if (mode != null && mode.approximate() && !index.evenIfEmpty() && collections.get(update.id()).counts().rows() == 0) {
@@ -146,7 +146,7 @@ public final class CollectionUpdates {
             record = record.withIndex(mode, index.parameters());
         }
         catalog = catalog.with(record);
-        if (index != null) collections.index(record);
+        if (index != null) collections.requestIndex(record);
         return new CollectionChanged(record.info());
     }
 

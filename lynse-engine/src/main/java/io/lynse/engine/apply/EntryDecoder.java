@@ -13,7 +13,7 @@ import io.lynse.model.IndexParameters;
 import io.lynse.model.Names;
 import io.lynse.model.RowBatch;
 import io.lynse.model.field.FieldFormatException;
-import io.lynse.storage.entry.Decoded;
+import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.IndexWire;
@@ -33,7 +33,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes log payloads into {@link Decoded} entries. Large values remain views of the input buffer. Stateless. */
+/** Decodes log payloads into {@link DecodedEntry} entries. Large values remain views of the input buffer. Stateless. */
 public final class EntryDecoder {
 
     /** The current format version of all entry types. */
@@ -41,7 +41,7 @@ public final class EntryDecoder {
 
     private EntryDecoder() {}
 
-    /** Decodes a payload for submission. A malformed payload gives an {@link Entry.Malformed}. */
+    /** Decodes a payload for submission. A malformed payload gives an {@link VectorOperation.Malformed}. */
     public static ParsedEntry parse(int type, int version, ByteBuffer payload) {
         return new ParsedEntry(type, version, payload, decode(type, version, payload));
     }
@@ -52,78 +52,78 @@ public final class EntryDecoder {
         return known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED || version != VERSION;
     }
 
-    public static Decoded decode(int type, int version, ByteBuffer payload) {
+    public static DecodedEntry decode(int type, int version, ByteBuffer payload) {
         EntryType known = EntryType.forNumber(type);
         if (known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED) return malformed("unknown entry type " + type);
         if (version != VERSION) return malformed("unknown version " + version + " of entry type " + known);
         try {
             return decode(known, payload);
-        } catch (LynseException refused) {
-            return Decoded.anonymous(new Entry.Malformed(refused.error()));
-        } catch (IOException | IllegalArgumentException | FieldFormatException wrong) {
-            return malformed("malformed " + known + ": " + wrong.getMessage());
+        } catch (LynseException rejected) {
+            return DecodedEntry.anonymous(new VectorOperation.Malformed(rejected.error()));
+        } catch (IOException | IllegalArgumentException | FieldFormatException parseFailure) {
+            return malformed("malformed " + known + ": " + parseFailure.getMessage());
         }
     }
 
-    private static Decoded decode(EntryType type, ByteBuffer payload) throws IOException {
+    private static DecodedEntry decode(EntryType type, ByteBuffer payload) throws IOException {
         return switch (type) {
             case CREATE_DATABASE -> {
                 var create = parse(CreateDatabase.parser(), payload);
-                yield identified(new Entry.CreateDatabase(Names.database(create.getDatabase())), create.getWriteId());
+                yield withWriteId(new VectorOperation.CreateDatabase(Names.database(create.getDatabase())), create.getWriteId());
             }
             case DROP_DATABASE -> {
                 var drop = parse(DropDatabase.parser(), payload);
-                yield identified(new Entry.DropDatabase(drop.getDatabase(), drop.getCollectionsBelow() == 0 ? Long.MAX_VALUE : drop.getCollectionsBelow()), drop.getWriteId());
+                yield withWriteId(new VectorOperation.DropDatabase(drop.getDatabase(), drop.getCollectionsBelow() == 0 ? Long.MAX_VALUE : drop.getCollectionsBelow()), drop.getWriteId());
             }
             case CREATE_COLLECTION -> {
                 var create = parse(CreateCollection.parser(), payload);
-                yield identified(createCollection(create), create.getWriteId());
+                yield withWriteId(createCollection(create), create.getWriteId());
             }
             case DROP_COLLECTION -> {
                 var drop = parse(DropCollection.parser(), payload);
-                yield identified(new Entry.DropCollection(new CollectionId(drop.getCollectionId())), drop.getWriteId());
+                yield withWriteId(new VectorOperation.DropCollection(new CollectionId(drop.getCollectionId())), drop.getWriteId());
             }
             case UPDATE_COLLECTION -> {
                 var update = parse(UpdateCollection.parser(), payload);
-                yield identified(updateCollection(update), update.getWriteId());
+                yield withWriteId(updateCollection(update), update.getWriteId());
             }
             case WRITE_ROWS -> {
                 Wire.RowsEntry rows = Wire.rowsEntry(payload);
-                yield new Decoded(writeRows(rows), WriteId.of(rows.head().getWriteId()), rows.head().getRequestDigest());
+                yield new DecodedEntry(writeRows(rows), WriteId.of(rows.head().getWriteId()), rows.head().getRequestDigest());
             }
             case MARK_ROWS -> {
                 var rows = parse(MarkRows.parser(), payload);
-                yield new Decoded(
-                        new Entry.MarkRows(new CollectionId(rows.getCollectionId()), Wire.ids(rows.getIds()), rows.getDeleted()),
+                yield new DecodedEntry(
+                        new VectorOperation.MarkRows(new CollectionId(rows.getCollectionId()), Wire.ids(rows.getIds()), rows.getDeleted()),
                         WriteId.of(rows.getWriteId()),
                         rows.getRequestDigest());
             }
             case COMPACT -> {
                 var compact = parse(Compact.parser(), payload);
-                yield identified(new Entry.Compact(new CollectionId(compact.getCollectionId())), compact.getWriteId());
+                yield withWriteId(new VectorOperation.Compact(new CollectionId(compact.getCollectionId())), compact.getWriteId());
             }
             case CLAIM_KEY -> {
                 var claim = parse(ClaimKey.parser(), payload);
-                yield new Decoded(
-                        new Entry.ClaimKey(claim.hasIds() ? Wire.range(claim.getIds()) : null),
+                yield new DecodedEntry(
+                        new VectorOperation.ClaimKey(claim.hasIds() ? Wire.range(claim.getIds()) : null),
                         WriteId.of(claim.getWriteId()),
                         claim.getRequestDigest());
             }
             case SUM_ROWS -> {
                 parse(SumRows.parser(), payload);
-                yield Decoded.anonymous(new Entry.SumRows());
+                yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
             case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("entry type is not set");
         };
     }
 
-    private static Decoded identified(Entry entry, ByteString writeId) {
-        return new Decoded(entry, WriteId.of(writeId), 0);
+    private static DecodedEntry withWriteId(VectorOperation entry, ByteString writeId) {
+        return new DecodedEntry(entry, WriteId.of(writeId), 0);
     }
 
-    private static Entry createCollection(CreateCollection create) {
+    private static VectorOperation createCollection(CreateCollection create) {
         IndexMode mode = create.hasIndexMode() ? mode(create.getIndexMode()) : null;
-        return new Entry.CreateCollection(
+        return new VectorOperation.CreateCollection(
                 create.getCollectionId() == 0 ? null : new CollectionId(create.getCollectionId()),
                 new CollectionName(create.getDatabase(), create.getCollection()),
                 new CollectionSpec(
@@ -134,27 +134,27 @@ public final class EntryDecoder {
                 parameters(mode, create.getIndexParameters()));
     }
 
-    private static Entry updateCollection(UpdateCollection update) {
-        return new Entry.UpdateCollection(
+    private static VectorOperation updateCollection(UpdateCollection update) {
+        return new VectorOperation.UpdateCollection(
                 new CollectionId(update.getCollectionId()),
                 update.hasDescription() ? update.getDescription() : null,
                 update.hasIndex() ? index(update.getIndex()) : null);
     }
 
-    private static Entry.IndexChange index(IndexSetting setting) {
+    private static VectorOperation.IndexChange index(IndexSetting setting) {
         IndexMode mode = setting.hasMode() ? mode(setting.getMode()) : null;
-        return new Entry.IndexChange(mode, parameters(mode, setting.getParameters()), setting.getEvenIfEmpty());
+        return new VectorOperation.IndexChange(mode, parameters(mode, setting.getParameters()), setting.getEvenIfEmpty());
     }
 
-    private static IndexParameters parameters(@Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters given) {
-        return mode == null ? IndexParameters.NONE : IndexWire.parameters(mode, given);
+    private static IndexParameters parameters(@Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters message) {
+        return mode == null ? IndexParameters.NONE : IndexWire.parameters(mode, message);
     }
 
-    private static Entry writeRows(Wire.RowsEntry rows) {
+    private static VectorOperation writeRows(Wire.RowsEntry rows) {
         RowBatch batch = Wire.rowBatch(rows);
-        int bad = batch.vectors().firstNonFiniteRow();
-        if (bad >= 0) throw invalid("vectors", "vector " + bad + " has a component that is not finite");
-        return new Entry.WriteRows(new CollectionId(rows.head().getCollectionId()), batch, rows.head().getStamps().getClock());
+        int invalidRow = batch.vectors().firstNonFiniteRow();
+        if (invalidRow >= 0) throw invalid("vectors", "vector " + invalidRow + " has a component that is not finite");
+        return new VectorOperation.WriteRows(new CollectionId(rows.head().getCollectionId()), batch, rows.head().getStamps().getClock());
     }
 
     private static IndexMode mode(String text) {
@@ -169,7 +169,7 @@ public final class EntryDecoder {
         return new LynseException(LynseError.invalid(field, reason));
     }
 
-    private static Decoded malformed(String reason) {
-        return Decoded.anonymous(new Entry.Malformed(LynseError.invalid("data", reason)));
+    private static DecodedEntry malformed(String reason) {
+        return DecodedEntry.anonymous(new VectorOperation.Malformed(LynseError.invalid("data", reason)));
     }
 }

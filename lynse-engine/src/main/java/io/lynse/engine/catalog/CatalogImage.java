@@ -118,16 +118,16 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     }
 
     public CatalogImage withDatabase(String database) {
-        var more = new TreeSet<>(databases);
-        more.add(database);
-        return new CatalogImage(more, byId, byName, nextId, skipped);
+        var updated = new TreeSet<>(databases);
+        updated.add(database);
+        return new CatalogImage(updated, byId, byName, nextId, skipped);
     }
 
     /** Removes a database, which must have no collections. */
     public CatalogImage withoutDatabase(String database) {
-        var fewer = new TreeSet<>(databases);
-        fewer.remove(database);
-        return new CatalogImage(fewer, byId, byName, nextId, skipped);
+        var updated = new TreeSet<>(databases);
+        updated.remove(database);
+        return new CatalogImage(updated, byId, byName, nextId, skipped);
     }
 
     /** Adds or replaces a collection. Its id is never reused. */
@@ -142,16 +142,16 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     /** Removes a collection. Its id is never reused, even if the collection was unknown, because a drop can arrive before the create. */
     public CatalogImage without(CollectionId id) {
         var ids = new TreeMap<>(byId);
-        CollectionRecord gone = ids.remove(id.value());
+        CollectionRecord removed = ids.remove(id.value());
         TreeMap<CollectionName, CollectionRecord> names = names();
-        if (gone != null) names.remove(gone.info().name());
+        if (removed != null) names.remove(removed.info().name());
         return changed(ids, names, id);
     }
 
     private CatalogImage changed(TreeMap<Long, CollectionRecord> ids, TreeMap<CollectionName, CollectionRecord> names, CollectionId used) {
         long id = used.value();
-        SkippedIds left = id < nextId ? skipped.without(id) : skipped.with(nextId, id);
-        return new CatalogImage(databases, ids, names, Math.max(nextId, id + 1), left);
+        SkippedIds stillSkipped = id < nextId ? skipped.without(id) : skipped.with(nextId, id);
+        return new CatalogImage(databases, ids, names, Math.max(nextId, id + 1), stillSkipped);
     }
 
     private TreeMap<CollectionName, CollectionRecord> names() {

@@ -3,13 +3,13 @@ package io.lynse.engine.checksum;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.memtable.View;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.storage.dataset.Dataset;
-import io.lynse.storage.dataset.RowSum;
-import io.lynse.storage.dataset.StateSum;
+import io.lynse.storage.dataset.RowChecksum;
+import io.lynse.storage.dataset.StateChecksum;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,19 +23,19 @@ public final class RetainedViews implements Dataset.ChecksumView {
 
     private static final Logger log = LoggerFactory.getLogger(RetainedViews.class);
 
-    private final Map<Collection, View> views = new LinkedHashMap<>();
-    private final RowSums sums;
+    private final Map<Collection, ReadView> views = new LinkedHashMap<>();
+    private final RowChecksums sums;
 
-    private RetainedViews(RowSums sums) {
+    private RetainedViews(RowChecksums sums) {
         this.sums = sums;
     }
 
     /** Retains the views, on the apply thread. Returns null if a collection is unavailable. */
-    public static @Nullable RetainedViews retain(Catalog catalog, OpenCollections collections, RowSums sums) {
+    public static @Nullable RetainedViews retain(Catalog catalog, OpenCollections collections, RowChecksums sums) {
         var retained = new RetainedViews(sums);
         try {
             for (CollectionInfo info : catalog.collections()) {
-                Collection collection = collections.toRead(info.id());
+                Collection collection = collections.getForRead(info.id());
                 retained.views.put(collection, collection.view());
             }
             return retained;
@@ -46,14 +46,14 @@ public final class RetainedViews implements Dataset.ChecksumView {
     }
 
     @Override
-    public @Nullable StateSum compute() {
-        var byCollection = new LinkedHashMap<CollectionId, RowSum>();
+    public @Nullable StateChecksum compute() {
+        var byCollection = new LinkedHashMap<CollectionId, RowChecksum>();
         for (var each : views.entrySet()) {
-            RowSum sum = checksum(each.getKey(), each.getValue());
+            RowChecksum sum = checksum(each.getKey(), each.getValue());
             if (sum == null) return null;
             byCollection.put(each.getKey().id(), sum);
         }
-        return StateSum.of(byCollection);
+        return StateChecksum.of(byCollection);
     }
 
     @Override
@@ -61,18 +61,18 @@ public final class RetainedViews implements Dataset.ChecksumView {
         views.values().forEach(RetainedViews::release);
     }
 
-    private @Nullable RowSum checksum(Collection collection, View view) {
+    private @Nullable RowChecksum checksum(Collection collection, ReadView view) {
         try {
-            return sums.of(view);
+            return sums.compute(view);
         } catch (CorruptIndexException damage) {
-            collection.damaged(damage);
+            collection.reportCorruption(damage);
         } catch (IOException | RuntimeException unreadable) {
             log.atWarn().addKeyValue("collection", collection.id()).setCause(unreadable).log("rows not summed up");
         }
         return null;
     }
 
-    private static void release(View view) {
+    private static void release(ReadView view) {
         try {
             view.close();
         } catch (IOException failure) {

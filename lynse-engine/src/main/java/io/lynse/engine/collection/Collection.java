@@ -1,12 +1,12 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.flush.Folds;
-import io.lynse.engine.index.hnsw.GraphTally;
+import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexState;
-import io.lynse.engine.index.hnsw.Indexing;
+import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.memtable.SegmentSet;
-import io.lynse.engine.memtable.View;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -16,7 +16,7 @@ import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
-import io.lynse.storage.dataset.ScrubPace;
+import io.lynse.storage.dataset.ScrubRateLimiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One collection of this node. Entries are applied to it by one thread in LSN order; each is applied once, because an entry
- * that it already holds is left out. Reads run beside that, each on one {@link View}, and wait for nothing.
+ * that it already holds is left out. Reads run beside that, each on one {@link ReadView}, and wait for nothing.
  *
- * <p>What is applied goes into the {@linkplain io.lynse.engine.memtable.RecentTable recent rows}, and a view that shows it is published
- * with one write; {@link FoldCycle} brings it to Lucene behind everybody's back.
+ * <p>What is applied goes into the {@linkplain io.lynse.engine.memtable.Memtable recent rows}, and a view that shows it is published
+ * with one write; {@link FlushCycle} brings it to Lucene behind everybody's back.
  *
  * <p>When Lucene or the disk fails, memory and files may disagree. The collection then answers nothing more and says why; its
  * committed files and the log still have everything, so opening it again repairs what can be repaired.
@@ -45,9 +45,9 @@ public final class Collection implements AutoCloseable {
     private final CollectionFiles files;
     private final CommitCycle commits;
     private final CollectionIndex index;
-    private final Verification verification;
+    private final VerificationState verification;
 
-    private Collection(CollectionState state, CollectionFiles files, CommitCycle commits, CollectionIndex index, Verification verification) {
+    private Collection(CollectionState state, CollectionFiles files, CommitCycle commits, CollectionIndex index, VerificationState verification) {
         this.state = state;
         this.files = files;
         this.commits = commits;
@@ -59,48 +59,48 @@ public final class Collection implements AutoCloseable {
      * Opens the collection's files, or creates an empty index.
      *
      * @param dimension the vector dimension, or 0 if no row was ever inserted
-     * @param created the LSN of the entry that created the collection
-     * @param folded the last flushed LSN according to the catalog. The files may contain later entries. If it is {@link Lsn#NONE}, the files need not exist yet.
-     * @param wanted the index that merges should build, or null for none
-     * @param verifyAtOnceBytes the size up to which file checksums are verified before returning. For larger collections, the caller must call {@link #verify}.
+     * @param createdLsn the LSN of the entry that created the collection
+     * @param flushedLsn the last flushed LSN according to the catalog. The files may contain later entries. If it is {@link Lsn#NONE}, the files need not exist yet.
+     * @param requestedIndex the index that merges should build, or null for none
+     * @param verifyOnOpenBytes the size up to which file checksums are verified before returning. For larger collections, the caller must call {@link #verify}.
      * @throws CollectionUnavailableException if the files are corrupt or missing
      */
     public static Collection open(
-            Path path, CollectionId id, int dimension, ElementType elementType, Lsn created, Lsn folded, Folds folds,
-            @Nullable HnswIndex wanted, Indexing indexing, long verifyAtOnceBytes) {
+            Path path, CollectionId id, int dimension, ElementType elementType, Lsn createdLsn, Lsn flushedLsn, FlushScheduler flushScheduler,
+            @Nullable HnswIndex requestedIndex, IndexScheduler indexScheduler, long verifyOnOpenBytes) {
         CollectionFiles files = null;
         DirectoryReader reader = null;
         var opened = new AtomicReference<@Nullable Collection>();
         try {
-            if (!folded.equals(Lsn.NONE) && !CollectionFiles.hasCommit(path)) throw new IOException("the files are missing");
-            files = CollectionFiles.open(path, elementType, indexing.builds(), indexing.following(() -> merged(opened)));
-            Lsn applied = Collections.max(List.of(files.found().folded(), created, folded));
+            if (!flushedLsn.equals(Lsn.NONE) && !CollectionFiles.hasCommit(path)) throw new IOException("the files are missing");
+            files = CollectionFiles.open(path, elementType, indexScheduler.builds(), indexScheduler.mergeListener(() -> onMergeFinished(opened)));
+            Lsn applied = Collections.max(List.of(files.initialCommit().flushedLsn(), createdLsn, flushedLsn));
             reader = files.read();
-            boolean atOnce = files.bytes(reader) <= verifyAtOnceBytes;
-            if (atOnce) Integrity.check(reader, () -> false);
+            boolean verifyOnOpen = files.bytes(reader) <= verifyOnOpenBytes;
+            if (verifyOnOpen) FileChecksumVerifier.check(reader, () -> false);
             SegmentSet stored = SegmentSet.of(reader, dimension, elementType);
-            Integrity.check(path, stored, files.found().counts());
-            var index = new CollectionIndex(files.merges(), wanted, stored.reader());
-            var commits = new Commits(files, applied);
-            var state = new CollectionState(id, elementType, folds, files, commits, index, indexing, stored, applied, dimension);
-            var collection = new Collection(state, files, new CommitCycle(state, files, commits), index, new Verification(state, atOnce));
+            FileChecksumVerifier.check(path, stored, files.initialCommit().counts());
+            var index = new CollectionIndex(files.merges(), requestedIndex, stored.reader());
+            var commits = new CommitState(files, applied);
+            var state = new CollectionState(id, elementType, flushScheduler, files, commits, index, indexScheduler, stored, applied, dimension);
+            var collection = new Collection(state, files, new CommitCycle(state, files, commits), index, new VerificationState(state, verifyOnOpen));
             opened.set(collection);
             return collection;
-        } catch (IOException | RuntimeException broken) {
-            throw unusable(path, reader, files, broken);
+        } catch (IOException | RuntimeException cause) {
+            throw openFailure(path, reader, files, cause);
         } catch (InternalError unreadable) {
-            throw unusable(path, reader, files, new UnreadablePage(unreadable));
-        } catch (Error broken) { // For example, out of memory. Release the files so that the next attempt can open them.
-            closeQuietly(reader, new IOException(broken));
-            closeQuietly(files, new IOException(broken));
-            throw broken;
+            throw openFailure(path, reader, files, new MappedReadFailure(unreadable));
+        } catch (Error cause) { // For example, out of memory. Release the files so that the next attempt can open them.
+            closeQuietly(reader, new IOException(cause));
+            closeQuietly(files, new IOException(cause));
+            throw cause;
         }
     }
 
-    private static CollectionUnavailableException unusable(Path path, @Nullable DirectoryReader reader, @Nullable CollectionFiles files, Exception broken) {
-        closeQuietly(reader, broken);
-        closeQuietly(files, broken);
-        return new CollectionUnavailableException("cannot open the collection files in " + path + " cannot be used: " + broken.getMessage(), broken);
+    private static CollectionUnavailableException openFailure(Path path, @Nullable DirectoryReader reader, @Nullable CollectionFiles files, Exception cause) {
+        closeQuietly(reader, cause);
+        closeQuietly(files, cause);
+        return new CollectionUnavailableException("cannot open the collection files in " + path + " cannot be used: " + cause.getMessage(), cause);
     }
 
     /** Returns whether checksum verification of the opened files is still pending. The collection serves requests in the meantime. Rows returned with their vectors are verified against their hashes, but a search may miss a row whose vector is corrupt. */
@@ -118,8 +118,8 @@ public final class Collection implements AutoCloseable {
      *
      * @return false if the scrub was cancelled or found corruption
      */
-    public boolean scrub(ScrubPace pace) {
-        return state.scrub(new Scrub(pace));
+    public boolean scrub(ScrubRateLimiter rateLimiter) {
+        return state.scrub(new CollectionScrub(rateLimiter));
     }
 
     /**
@@ -127,8 +127,8 @@ public final class Collection implements AutoCloseable {
      *
      * @return the exception to throw to the reader
      */
-    public LynseException damaged(CorruptIndexException found) {
-        return state.damaged(found);
+    public LynseException reportCorruption(CorruptIndexException corruption) {
+        return state.reportCorruption(corruption);
     }
 
     /**
@@ -147,7 +147,7 @@ public final class Collection implements AutoCloseable {
      * @param logEnd the last committed entry in the log. If the requested commit is missing and the latest commit is ahead of this entry, the collection becomes unavailable, because it would skip the next writes.
      * @throws java.io.UncheckedIOException on an I/O error
      */
-    public static void goBack(Path path, long generation, Lsn logEnd) {
+    public static void rollBack(Path path, long generation, Lsn logEnd) {
         try {
             CollectionFiles.keepOnly(path, generation, logEnd);
         } catch (IOException failure) {
@@ -159,13 +159,13 @@ public final class Collection implements AutoCloseable {
      * Verifies all files and rows of a closed collection without modifying them.
      *
      * @param dimension the vector dimension, or 0 if no row was ever inserted
-     * @param folded the last flushed LSN. If it is {@link Lsn#NONE}, the files need not exist.
-     * @param givenUp stops the check when it returns true
+     * @param flushedLsn the last flushed LSN. If it is {@link Lsn#NONE}, the files need not exist.
+     * @param cancelled stops the check when it returns true
      * @throws IOException if the collection cannot be opened or is corrupt. Corruption can also cause a RuntimeException.
      */
-    public static void check(Path path, int dimension, ElementType elementType, Lsn folded, BooleanSupplier givenUp) throws IOException {
-        if (CollectionFiles.hasCommit(path)) CollectionFiles.check(path, dimension, elementType, givenUp);
-        else if (!folded.equals(Lsn.NONE)) throw new IOException("the files are missing");
+    public static void check(Path path, int dimension, ElementType elementType, Lsn flushedLsn, BooleanSupplier cancelled) throws IOException {
+        if (CollectionFiles.hasCommit(path)) CollectionFiles.check(path, dimension, elementType, cancelled);
+        else if (!flushedLsn.equals(Lsn.NONE)) throw new IOException("the files are missing");
     }
 
     public CollectionId id() {
@@ -177,7 +177,7 @@ public final class Collection implements AutoCloseable {
     }
 
     /** Returns whether the entry has already been applied to this collection. */
-    public boolean holds(Lsn lsn) {
+    public boolean hasApplied(Lsn lsn) {
         return lsn.compareTo(applied()) <= 0;
     }
 
@@ -203,10 +203,10 @@ public final class Collection implements AutoCloseable {
     }
 
     /** Sets or clears tombstones. Unknown ids are ignored. Throws the same exceptions as {@link #write}. */
-    public void mark(Lsn lsn, Ids ids, boolean tombstone) {
+    public void setTombstones(Lsn lsn, Ids ids, boolean tombstone) {
         state.apply(lsn, () -> {
             RowTable rows = state.rows();
-            if (rows != null) rows.mark(ids, tombstone);
+            if (rows != null) rows.setTombstones(ids, tombstone);
             return true;
         });
     }
@@ -218,21 +218,21 @@ public final class Collection implements AutoCloseable {
      */
     public long compact(Lsn lsn) {
         return state.apply(lsn, () -> {
-            RowTable rows = state.settled();
+            RowTable rows = state.flushAll();
             if (rows == null) return 0L;
             long removed = Compaction.deleteTombstoned(files.writer(), rows.segments());
-            rows.compacted(removed);
-            if (removed > 0) state.segments().reopen(rows);
+            rows.onCompacted(removed);
+            if (removed > 0) state.segmentWriter().reopen(rows);
             return removed;
         });
     }
 
     /** Sets the index to build, or none if null. Searches stay exact until {@link #indexBuilt} completes. Does nothing if the collection has failed, because the index is requested again when it is reopened. */
-    public void want(@Nullable HnswIndex wanted) {
+    public void requestIndex(@Nullable HnswIndex requestedIndex) {
         state.run(() -> {
-            if (wanted != null) state.settled(); // Flush first, so that the build covers all rows.
-            state.folds().graph(wanted != null);
-            index.want(wanted, state.latest().reader());
+            if (requestedIndex != null) state.flushAll(); // Flush first, so that the build covers all rows.
+            state.flushCycle().hasGraph(requestedIndex != null);
+            index.request(requestedIndex, state.latest().reader());
             files.writer().maybeMerge();
         });
     }
@@ -244,7 +244,7 @@ public final class Collection implements AutoCloseable {
 
     /** Returns the requested HNSW index, or null if the collection uses exact search. */
     public @Nullable HnswIndex index() {
-        return index.wanted();
+        return index.requested();
     }
 
     public IndexState indexState() {
@@ -252,7 +252,7 @@ public final class Collection implements AutoCloseable {
     }
 
     /** Returns the graph build counts since the collection was opened. */
-    public GraphTally.Counts indexBuilds() {
+    public GraphBuildCounter.Counts indexBuilds() {
         return index.builds();
     }
 
@@ -262,12 +262,12 @@ public final class Collection implements AutoCloseable {
     }
 
     /** Publishes the result of a merge and starts the next merge if one is due. */
-    private static void merged(AtomicReference<@Nullable Collection> opened) {
+    private static void onMergeFinished(AtomicReference<@Nullable Collection> opened) {
         Collection collection = opened.get();
         if (collection == null) return;
-        collection.state.folds().refresh();
+        collection.state.flushCycle().refresh();
         collection.state.run(() -> {
-            collection.index.shows(collection.state.latest().reader()); // A failed merge also changes the index state.
+            collection.index.onReaderPublished(collection.state.latest().reader()); // A failed merge also changes the index state.
             collection.files.writer().maybeMerge();
         });
     }
@@ -282,18 +282,18 @@ public final class Collection implements AutoCloseable {
      *
      * @throws LynseException Unavailable if the collection has failed
      */
-    public View view() {
+    public ReadView view() {
         return state.view();
     }
 
     /** Flushes all rows applied so far to Lucene. Reads and writes continue concurrently. */
-    public void fold() {
-        state.folds().run();
+    public void flush() {
+        state.flushCycle().run();
     }
 
     /** Requests a background flush. */
-    public void foldSoon() {
-        state.folds().foldSoon();
+    public void requestFlush() {
+        state.flushCycle().requestFlush();
     }
 
     /**
@@ -319,13 +319,13 @@ public final class Collection implements AutoCloseable {
      *
      * @param upTo an LSN up to which every entry has been applied
      */
-    public Lsn foldedUpTo(Lsn upTo) {
-        return commits.foldedUpTo(upTo);
+    public Lsn flushedUpTo(Lsn upTo) {
+        return commits.flushedUpTo(upTo);
     }
 
     /** Returns the LSN of the last durable commit, or {@link Lsn#NONE} if there is none. */
     public Lsn committed() {
-        return commits.held();
+        return commits.committedLsn();
     }
 
     /** Closes the collection without committing. Reads in progress keep their views until they finish. */
@@ -334,12 +334,12 @@ public final class Collection implements AutoCloseable {
         state.close();
     }
 
-    private static void closeQuietly(@Nullable AutoCloseable opened, Exception because) {
+    private static void closeQuietly(@Nullable AutoCloseable opened, Exception cause) {
         if (opened == null) return;
         try {
             opened.close();
         } catch (Exception failure) {
-            because.addSuppressed(failure);
+            cause.addSuppressed(failure);
         }
     }
 }

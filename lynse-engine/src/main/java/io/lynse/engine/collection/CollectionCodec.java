@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.GraphTally;
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.VectorsFormat;
 import io.lynse.model.ElementType;
 import org.apache.lucene.codecs.KnnVectorsFormat;
@@ -12,8 +12,8 @@ final class CollectionCodec extends Lucene104Codec {
 
     private final KnnVectorsFormat vectors;
 
-    CollectionCodec(ElementType elements, GraphBuilds builds, GraphTally tally) {
-        vectors = VectorsFormat.writing(elements, builds, tally);
+    CollectionCodec(ElementType elements, GraphBuilds builds, GraphBuildCounter buildCounter) {
+        vectors = VectorsFormat.forWriting(elements, builds, buildCounter);
     }
 
     @Override

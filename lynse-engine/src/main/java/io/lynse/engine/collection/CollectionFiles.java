@@ -2,7 +2,7 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.GraphMerges;
-import io.lynse.engine.index.hnsw.GraphTally;
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.model.ElementType;
 import io.lynse.model.Lsn;
@@ -43,26 +43,26 @@ final class CollectionFiles implements AutoCloseable {
     private final IndexWriter writer;
     private final SnapshotDeletionPolicy commits;
     private final GraphMerges merges;
-    private final CommitData found;
+    private final CommitData initialCommit;
 
     private CollectionFiles(
-            Path path, Directory directory, IndexWriter writer, SnapshotDeletionPolicy commits, GraphMerges merges, CommitData found) {
+            Path path, Directory directory, IndexWriter writer, SnapshotDeletionPolicy commits, GraphMerges merges, CommitData initialCommit) {
         this.path = path;
         this.directory = directory;
         this.writer = writer;
         this.commits = commits;
         this.merges = merges;
-        this.found = found;
+        this.initialCommit = initialCommit;
     }
 
     /**
      * Opens the index, or creates an empty one if there is no commit.
      *
      * @param elements the element type for newly written segments
-     * @param owner notified of every merge
+     * @param mergeListener notified of every merge
      * @throws IOException if the files are corrupt. Corruption can also cause a RuntimeException.
      */
-    static CollectionFiles open(Path path, ElementType elements, GraphBuilds builds, GraphMerges.Owner owner) throws IOException {
+    static CollectionFiles open(Path path, ElementType elements, GraphBuilds builds, GraphMerges.Listener mergeListener) throws IOException {
         AtomicFile.makeDirectory(path); // Lucene syncs the directory's contents, but not its entry in the parent.
         var mapped = new MMapDirectory(path);
         var directory = new CheckedDirectory(mapped);
@@ -70,13 +70,13 @@ final class CollectionFiles implements AutoCloseable {
             // Vectors are scanned sequentially, so enable kernel read-ahead.
             mapped.setReadAdvice((name, context) -> Optional.of(ReadAdvice.NORMAL));
             boolean exists = DirectoryReader.indexExists(directory);
-            var tally = new GraphTally();
-            var merges = new GraphMerges(builds, tally, owner);
+            var buildCounter = new GraphBuildCounter();
+            var merges = new GraphMerges(builds, buildCounter, mergeListener);
             var commits = new SnapshotDeletionPolicy(new KeepOnlyLastCommitDeletionPolicy());
-            var writer = new IndexWriter(directory, config(new CollectionCodec(elements, builds, tally), merges, commits));
+            var writer = new IndexWriter(directory, config(new CollectionCodec(elements, builds, buildCounter), merges, commits));
             try {
-                CommitData found = exists ? CommitData.of(writer.getLiveCommitData()) : CommitData.NOTHING;
-                return new CollectionFiles(path, directory, writer, commits, merges, found);
+                CommitData initialCommit = exists ? CommitData.of(writer.getLiveCommitData()) : CommitData.NONE;
+                return new CollectionFiles(path, directory, writer, commits, merges, initialCommit);
             } catch (RuntimeException failure) {
                 writer.rollback();
                 throw failure;
@@ -95,12 +95,12 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /** See {@link Collection#check}. */
-    static void check(Path path, int dimension, ElementType elements, BooleanSupplier givenUp) throws IOException {
+    static void check(Path path, int dimension, ElementType elements, BooleanSupplier cancelled) throws IOException {
         try (var directory = new CheckedDirectory(new MMapDirectory(path)); DirectoryReader reader = DirectoryReader.open(directory)) {
-            Integrity.check(reader, givenUp);
+            FileChecksumVerifier.check(reader, cancelled);
             SegmentSet stored = SegmentSet.of(reader, dimension, elements);
-            Integrity.check(path, stored, CommitData.of(reader.getIndexCommit().getUserData().entrySet()).counts());
-            Integrity.checkRows(stored, givenUp);
+            FileChecksumVerifier.check(path, stored, CommitData.of(reader.getIndexCommit().getUserData().entrySet()).counts());
+            FileChecksumVerifier.checkRows(stored, cancelled);
         }
     }
 
@@ -117,8 +117,8 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /** Returns the user data of the commit from which the index was opened. */
-    CommitData found() {
-        return found;
+    CommitData initialCommit() {
+        return initialCommit;
     }
 
     /** Opens a reader over everything written so far. The caller must close it. */
@@ -128,11 +128,11 @@ final class CollectionFiles implements AutoCloseable {
 
     /** Returns the total size of the reader's files. */
     long bytes(DirectoryReader reader) throws IOException {
-        return Integrity.bytes(directory, reader);
+        return FileChecksumVerifier.bytes(directory, reader);
     }
 
     /** Fsyncs the reader's files. A commit would do this too, but while holding the collection lock. */
-    void force(DirectoryReader reader) throws IOException {
+    void sync(DirectoryReader reader) throws IOException {
         List<String> names = reader.getIndexCommit().getFileNames().stream().filter(name -> !name.startsWith(IndexFileNames.SEGMENTS)).toList();
         directory.sync(names);
     }
@@ -156,15 +156,15 @@ final class CollectionFiles implements AutoCloseable {
     /**
      * Lists the files of a pinned commit with their footer checksums. Also works after {@link #close}.
      *
-     * @param folder the prefix for the file names
+     * @param prefix the prefix for the file names
      */
-    List<CheckpointFile> list(IndexCommit commit, String folder) throws IOException {
+    List<CheckpointFile> list(IndexCommit commit, String prefix) throws IOException {
         var all = new ArrayList<CheckpointFile>();
         try (Directory pinned = new MMapDirectory(path)) {
             for (String name : commit.getFileNames()) {
                 try (IndexInput file = pinned.openInput(name, IOContext.READONCE)) {
                     long checksum = CodecUtil.retrieveChecksum(file);
-                    all.add(new CheckpointFile(folder + name, file.length(), file.length() - Long.BYTES, (int) checksum));
+                    all.add(new CheckpointFile(prefix + name, file.length(), file.length() - Long.BYTES, (int) checksum));
                 }
             }
         }
@@ -199,14 +199,14 @@ final class CollectionFiles implements AutoCloseable {
                 if (commit && !name.equals(kept)) Files.delete(file);
             }
         }
-        AtomicFile.forceDirectory(path);
+        AtomicFile.syncDirectory(path);
     }
 
     private static boolean isAheadOf(Path path, Lsn logEnd) throws IOException {
         if (!hasCommit(path)) return false;
         try (Directory directory = new MMapDirectory(path)) {
             CommitData latest = CommitData.of(SegmentInfos.readLatestCommit(directory).getUserData().entrySet());
-            return latest.folded().compareTo(logEnd) > 0;
+            return latest.flushedLsn().compareTo(logEnd) > 0;
         } catch (IOException | RuntimeException unreadable) {
             return false; // Opening the collection also fails, and reports the cause.
         }
@@ -220,7 +220,7 @@ final class CollectionFiles implements AutoCloseable {
                 if (name.startsWith(IndexFileNames.SEGMENTS)) Files.move(file, path.resolve("ahead-of-log." + name));
             }
         }
-        AtomicFile.forceDirectory(path);
+        AtomicFile.syncDirectory(path);
     }
 
     /** Deletes a directory recursively. Tolerates files that are already gone. */

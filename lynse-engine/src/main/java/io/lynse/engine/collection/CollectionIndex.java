@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.index.hnsw.GraphMerges;
-import io.lynse.engine.index.hnsw.GraphTally;
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexState;
 import java.util.concurrent.CompletableFuture;
@@ -12,28 +12,28 @@ import org.jspecify.annotations.Nullable;
 final class CollectionIndex {
 
     private final GraphMerges merges;
-    private volatile @Nullable HnswIndex wanted;
+    private volatile @Nullable HnswIndex requested;
     private volatile IndexState state;
     private volatile CompletableFuture<IndexState> built = new CompletableFuture<>();
 
     /** @param reader a reader over the current segments */
-    CollectionIndex(GraphMerges merges, @Nullable HnswIndex wanted, DirectoryReader reader) {
+    CollectionIndex(GraphMerges merges, @Nullable HnswIndex requested, DirectoryReader reader) {
         this.merges = merges;
-        this.wanted = wanted;
-        merges.want(wanted == null ? null : wanted.graph());
+        this.requested = requested;
+        merges.request(requested == null ? null : requested.graph());
         state = merges.state(reader);
-        shows(reader);
+        onReaderPublished(reader);
     }
 
-    @Nullable HnswIndex wanted() {
-        return wanted;
+    @Nullable HnswIndex requested() {
+        return requested;
     }
 
     IndexState state() {
         return state;
     }
 
-    GraphTally.Counts builds() {
+    GraphBuildCounter.Counts builds() {
         return merges.counts();
     }
 
@@ -42,11 +42,11 @@ final class CollectionIndex {
         return built.copy();
     }
 
-    void want(@Nullable HnswIndex index, DirectoryReader reader) {
-        wanted = index;
-        merges.want(index == null ? null : index.graph());
+    void request(@Nullable HnswIndex index, DirectoryReader reader) {
+        requested = index;
+        merges.request(index == null ? null : index.graph());
         if (built.isDone()) built = new CompletableFuture<>(); // Otherwise, callers that wait for the previous index now wait for this one.
-        shows(reader);
+        onReaderPublished(reader);
     }
 
     /**
@@ -54,7 +54,7 @@ final class CollectionIndex {
      *
      * @return whether more rows are now covered by a graph
      */
-    boolean shows(DirectoryReader reader) {
+    boolean onReaderPublished(DirectoryReader reader) {
         long linked = state.linked();
         IndexState now = merges.state(reader);
         state = now;

@@ -1,10 +1,10 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.flush.Folds;
-import io.lynse.engine.index.hnsw.Indexing;
+import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.memtable.Layers;
 import io.lynse.engine.memtable.SegmentSet;
-import io.lynse.engine.memtable.View;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -28,47 +28,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The mutable state of a collection: its rows, the published view and any failure. One lock guards all changes. The view and the failure are read without the lock. */
-final class CollectionState implements FoldCycle.Owner {
+final class CollectionState implements FlushCycle.Owner {
 
     private static final Logger log = LoggerFactory.getLogger(CollectionState.class);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     private final CollectionId id;
     private final ElementType elementType;
-    private final Folds shared;
+    private final FlushScheduler flushScheduler;
     private final ReentrantLock lock = new ReentrantLock();
     private final CollectionFiles files;
-    private final Commits commits;
-    private final SegmentWriter segments;
-    private final FoldCycle folds;
+    private final CommitState commits;
+    private final SegmentWriter segmentWriter;
+    private final FlushCycle flushCycle;
     private final CollectionIndex index;
-    private final Indexing indexing;
+    private final IndexScheduler indexScheduler;
 
     private int dimension;
     private Layers published;
     private @Nullable RowTable table; // Null until the first row is written.
     private boolean closed;
-    private volatile View view;
+    private volatile ReadView view;
     private volatile @Nullable CollectionUnavailableException failure;
 
     CollectionState(
-            CollectionId id, ElementType elementType, Folds shared, CollectionFiles files, Commits commits, CollectionIndex index,
-            Indexing indexing, SegmentSet stored, Lsn applied, int dimension) {
+            CollectionId id, ElementType elementType, FlushScheduler flushScheduler, CollectionFiles files, CommitState commits, CollectionIndex index,
+            IndexScheduler indexScheduler, SegmentSet stored, Lsn applied, int dimension) {
         this.id = id;
         this.elementType = elementType;
-        this.shared = shared;
+        this.flushScheduler = flushScheduler;
         this.files = files;
         this.commits = commits;
         this.index = index;
-        this.indexing = indexing;
-        segments = new SegmentWriter(files, shared.limits());
-        folds = new FoldCycle(this, lock, segments, shared);
-        folds.graph(index.wanted() != null);
+        this.indexScheduler = indexScheduler;
+        segmentWriter = new SegmentWriter(files, flushScheduler.thresholds());
+        flushCycle = new FlushCycle(this, lock, segmentWriter, flushScheduler);
+        flushCycle.hasGraph(index.requested() != null);
         published = Layers.of(stored);
-        view = new View(published, files.found().counts(), applied, dimension);
+        view = new ReadView(published, files.initialCommit().counts(), applied, dimension);
         this.dimension = dimension;
         if (dimension > 0) {
-            table = new RowTable(dimension, elementType, shared.chunks(), published, view.counts());
+            table = new RowTable(dimension, elementType, flushScheduler.chunks(), published, view.counts());
             publish(applied);
         }
     }
@@ -77,12 +77,12 @@ final class CollectionState implements FoldCycle.Owner {
         return id;
     }
 
-    FoldCycle folds() {
-        return folds;
+    FlushCycle flushCycle() {
+        return flushCycle;
     }
 
-    SegmentWriter segments() {
-        return segments;
+    SegmentWriter segmentWriter() {
+        return segmentWriter;
     }
 
     /** Returns the LSN of the published view. */
@@ -99,7 +99,7 @@ final class CollectionState implements FoldCycle.Owner {
     }
 
     /** Returns the current view without retaining it. */
-    View latest() {
+    ReadView latest() {
         return view;
     }
 
@@ -108,29 +108,29 @@ final class CollectionState implements FoldCycle.Owner {
      *
      * @throws LynseException Unavailable if the collection has failed
      */
-    View view() {
+    ReadView view() {
         while (true) {
-            CollectionUnavailableException broken = failure;
-            if (broken != null) throw unavailable(broken);
-            View current = view;
+            CollectionUnavailableException cause = failure;
+            if (cause != null) throw unavailable(cause);
+            ReadView current = view;
             if (current.retain()) return current; // Retaining fails if a newer view was published concurrently.
         }
     }
 
     /** See {@link Collection#write}. */
     Ids write(Lsn lsn, RowBatch batch, long clock) {
-        long bytes = RowTable.bytesOf(batch, elementType);
-        boolean isHuge = bytes > shared.budget().bytesMax();
-        shared.budget().awaitRoom(bytes);
+        long bytes = RowTable.estimateBytes(batch, elementType);
+        boolean exceedsBudget = bytes > flushScheduler.budget().bytesMax();
+        flushScheduler.budget().awaitCapacity(bytes);
         return apply(lsn, () -> {
             if (batch.count() == 0) return batch.ids() == null ? Ids.NONE : batch.ids();
             BatchRules.check(batch, elementType);
             if (table == null) {
                 dimension = batch.vectors().dimension();
-                table = new RowTable(dimension, elementType, shared.chunks(), published, view.counts());
+                table = new RowTable(dimension, elementType, flushScheduler.chunks(), published, view.counts());
                 publish(); // Publish the new table's layers.
             }
-            return isHuge ? segments.writeThrough(settled(table), batch, clock) : table.write(batch, clock);
+            return exceedsBudget ? segmentWriter.writeThrough(flushAll(table), batch, clock) : table.write(batch, clock);
         });
     }
 
@@ -147,43 +147,43 @@ final class CollectionState implements FoldCycle.Owner {
     <T> T apply(Lsn lsn, Change<T> change) {
         lock.lock();
         try {
-            folds.awaitRoom();
+            flushCycle.awaitCapacity();
             if (failure != null) throw failure;
             T result = change.run();
             publish(lsn);
-            folds.applied();
+            flushCycle.onEntryApplied();
             return result;
-        } catch (LynseException refused) {
+        } catch (LynseException rejected) {
             publish(lsn);
-            throw refused;
-        } catch (IOException | RuntimeException broken) {
-            throw failed(broken);
+            throw rejected;
+        } catch (IOException | RuntimeException cause) {
+            throw markFailed(cause);
         } catch (InternalError unreadable) {
-            throw failed(new UnreadablePage(unreadable));
-        } catch (Error broken) { // For example, out of memory. The entry may be partially applied, so no checkpoint may include these rows.
-            failed(broken);
-            throw broken;
+            throw markFailed(new MappedReadFailure(unreadable));
+        } catch (Error cause) { // For example, out of memory. The entry may be partially applied, so no checkpoint may include these rows.
+            markFailed(cause);
+            throw cause;
         } finally {
             lock.unlock();
         }
     }
 
     /** See {@link Collection#scrub}. Holds neither the lock nor a view, because a view would keep the memtable in memory. */
-    boolean scrub(Scrub scrub) {
+    boolean scrub(CollectionScrub scrub) {
         DirectoryReader reader;
         int rowDimension;
-        try (View now = view()) {
+        try (ReadView now = view()) {
             reader = now.reader();
             rowDimension = now.dimension();
             reader.incRef();
-        } catch (LynseException | IOException answersNothing) {
+        } catch (LynseException | IOException unavailable) {
             return false;
         }
         try {
             return scrub.run(reader, rowDimension, elementType);
-        } catch (CorruptIndexException damage) {
+        } catch (CorruptIndexException corruption) {
             run(() -> {
-                throw damage;
+                throw corruption;
             });
             return false;
         } catch (IOException | AlreadyClosedException unreadable) {
@@ -191,25 +191,25 @@ final class CollectionState implements FoldCycle.Owner {
             return false;
         } catch (InternalError unreadable) {
             run(() -> {
-                throw new UnreadablePage(unreadable);
+                throw new MappedReadFailure(unreadable);
             });
             return false;
-        } catch (RuntimeException misread) { // Decoding corrupt data can throw any exception.
+        } catch (RuntimeException decodeFailure) { // Decoding corrupt data can throw any exception.
             run(() -> {
-                throw misread;
+                throw decodeFailure;
             });
             return false;
         } finally {
-            letGo(reader);
+            releaseReader(reader);
         }
     }
 
-    private void letGo(DirectoryReader reader) {
+    private void releaseReader(DirectoryReader reader) {
         try {
             reader.decRef();
-        } catch (IOException broken) {
+        } catch (IOException cause) {
             run(() -> {
-                throw broken;
+                throw cause;
             });
         }
     }
@@ -223,36 +223,36 @@ final class CollectionState implements FoldCycle.Owner {
         lock.lock();
         try {
             if (failure == null) step.run();
-        } catch (IOException | RuntimeException broken) {
-            failed(broken);
+        } catch (IOException | RuntimeException cause) {
+            markFailed(cause);
         } catch (InternalError unreadable) {
-            failed(new UnreadablePage(unreadable));
-        } catch (Error broken) {
-            failed(broken);
-            throw broken;
+            markFailed(new MappedReadFailure(unreadable));
+        } catch (Error cause) {
+            markFailed(cause);
+            throw cause;
         } finally {
             lock.unlock();
         }
     }
 
-    <T> T locked(Supplier<T> question) {
+    <T> T withLock(Supplier<T> supplier) {
         lock.lock();
         try {
-            return question.get();
+            return supplier.get();
         } finally {
             lock.unlock();
         }
     }
 
     /** Flushes all applied rows to Lucene and returns the table. Requires the lock. */
-    @Nullable RowTable settled() {
-        folds.run();
+    @Nullable RowTable flushAll() {
+        flushCycle.run();
         if (failure != null) throw failure;
         return table;
     }
 
-    private RowTable settled(RowTable rows) {
-        settled();
+    private RowTable flushAll(RowTable rows) {
+        flushAll();
         return rows;
     }
 
@@ -263,11 +263,11 @@ final class CollectionState implements FoldCycle.Owner {
             closed = true;
             if (failure == null) failure = new CollectionUnavailableException("the collection is closed", new IllegalStateException("closed"));
             index.close();
-            folds.end();
+            flushCycle.end();
             published.release();
             files.close();
-        } catch (IOException broken) {
-            log.atWarn().addKeyValue("collection", id).setCause(broken).log("failed to close collection cleanly");
+        } catch (IOException cause) {
+            log.atWarn().addKeyValue("collection", id).setCause(cause).log("failed to close collection cleanly");
         } finally {
             lock.unlock();
         }
@@ -278,11 +278,11 @@ final class CollectionState implements FoldCycle.Owner {
      *
      * @return the exception to throw to the reader
      */
-    LynseException damaged(IOException found) {
+    LynseException reportCorruption(IOException corruption) {
         lock.lock();
         try {
             CollectionUnavailableException known = failure;
-            return unavailable(known != null ? known : failed(found));
+            return unavailable(known != null ? known : markFailed(corruption));
         } finally {
             lock.unlock();
         }
@@ -304,20 +304,20 @@ final class CollectionState implements FoldCycle.Owner {
     }
 
     @Override
-    public void fail(Throwable broken) {
-        failed(broken instanceof InternalError unreadable ? new UnreadablePage(unreadable) : broken);
+    public void fail(Throwable cause) {
+        markFailed(cause instanceof InternalError unreadable ? new MappedReadFailure(unreadable) : cause);
     }
 
     /** Publishes the applied state with a single volatile write. */
     private void publish(Lsn lsn) {
         Layers now = table == null ? published : table.layers();
         Layers before = published;
-        view = new View(now, counts(), lsn, dimension);
+        view = new ReadView(now, counts(), lsn, dimension);
         published = now;
         if (now == before) return;
-        if (now.segments() != before.segments() && index.shows(now.segments().reader())) {
+        if (now.segments() != before.segments() && index.onReaderPublished(now.segments().reader())) {
             commits.rebuilt();
-            indexing.built();
+            indexScheduler.graphBuilt();
         }
         release(before);
     }
@@ -325,23 +325,23 @@ final class CollectionState implements FoldCycle.Owner {
     private void release(Layers layers) {
         try {
             layers.release();
-        } catch (IOException broken) {
-            failed(broken);
+        } catch (IOException cause) {
+            markFailed(cause);
         }
     }
 
-    private CollectionUnavailableException failed(Throwable broken) {
-        if (broken instanceof CollectionUnavailableException known) return known;
+    private CollectionUnavailableException markFailed(Throwable cause) {
+        if (cause instanceof CollectionUnavailableException known) return known;
         var reason = new CollectionUnavailableException(
-                "collection " + id + " is unavailable on this node: cannot use its files in " + files.path() + ": " + broken.getMessage()
-                        + (DiskFull.is(broken) ? "; it will be reopened when the disk has free space" : "; restart the node to reopen it"), broken);
+                "collection " + id + " is unavailable on this node: cannot use its files in " + files.path() + ": " + cause.getMessage()
+                        + (DiskFull.isCauseOf(cause) ? "; it will be reopened when the disk has free space" : "; restart the node to reopen it"), cause);
         failure = reason;
-        folds.forget();
-        log.atError().addKeyValue("collection", id).addKeyValue("path", files.path()).setCause(broken).log("collection unavailable");
+        flushCycle.releaseBudget();
+        log.atError().addKeyValue("collection", id).addKeyValue("path", files.path()).setCause(cause).log("collection unavailable");
         return reason;
     }
 
-    private static LynseException unavailable(CollectionUnavailableException broken) {
-        return new LynseException(new LynseError.Unavailable(String.valueOf(broken.getMessage()), RETRY_AFTER), broken);
+    private static LynseException unavailable(CollectionUnavailableException cause) {
+        return new LynseException(new LynseError.Unavailable(String.valueOf(cause.getMessage()), RETRY_AFTER), cause);
     }
 }

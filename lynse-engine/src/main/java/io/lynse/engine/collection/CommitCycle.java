@@ -1,6 +1,6 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.memtable.View;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.model.Lsn;
 import io.lynse.storage.dataset.CommitPin;
 import java.io.IOException;
@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
 
-/** Commits a collection in two phases while reads and writes continue. Most of the I/O happens outside the collection lock. {@link Commits} holds the state that the lock guards. */
+/** Commits a collection in two phases while reads and writes continue. Most of the I/O happens outside the collection lock. {@link CommitState} holds the state that the lock guards. */
 final class CommitCycle {
 
     private final CollectionState state;
     private final CollectionFiles files;
-    private final Commits commits;
+    private final CommitState commits;
 
-    CommitCycle(CollectionState state, CollectionFiles files, Commits commits) {
+    CommitCycle(CollectionState state, CollectionFiles files, CommitState commits) {
         this.state = state;
         this.files = files;
         this.commits = commits;
@@ -23,10 +23,10 @@ final class CommitCycle {
 
     /** See {@link Collection#prepareCommit}. */
     void prepare(Lsn upTo) {
-        forceAhead();
+        syncAhead();
         state.run(() -> {
-            if (!commits.wanted(state.applied())) return;
-            state.settled();
+            if (!commits.needsCommit(state.applied())) return;
+            state.flushAll();
             commits.prepare(upTo.compareTo(state.applied()) > 0 ? upTo : state.applied(), state.counts());
         });
     }
@@ -37,35 +37,35 @@ final class CommitCycle {
 
     /** See {@link Collection#pinCommit}. */
     @Nullable CommitPin pin() {
-        var taken = new AtomicReference<@Nullable CommitPin>();
+        var pinned = new AtomicReference<@Nullable CommitPin>();
         state.run(() -> {
             IndexCommit last = commits.pin();
-            if (last != null) taken.set(new CommitPin(last.getGeneration(), folder -> files.list(last, folder), () -> state.run(() -> files.unpin(last))));
+            if (last != null) pinned.set(new CommitPin(last.getGeneration(), prefix -> files.list(last, prefix), () -> state.run(() -> files.unpin(last))));
         });
-        return taken.get();
+        return pinned.get();
     }
 
-    /** See {@link Collection#foldedUpTo}. */
-    Lsn foldedUpTo(Lsn upTo) {
-        return state.locked(() -> commits.covered(state.failure() == null ? upTo : Lsn.NONE, state.applied()));
+    /** See {@link Collection#flushedUpTo}. */
+    Lsn flushedUpTo(Lsn upTo) {
+        return state.withLock(() -> commits.covered(state.failure() == null ? upTo : Lsn.NONE, state.applied()));
     }
 
     /** Returns the LSN of the last durable commit, or {@link Lsn#NONE} if there is none. */
-    Lsn held() {
-        return state.locked(commits::held);
+    Lsn committedLsn() {
+        return state.withLock(commits::committedLsn);
     }
 
     /** Flushes and fsyncs outside the lock, so that writes do not wait for most of the commit's I/O. */
-    private void forceAhead() {
-        if (state.failure() != null || !state.locked(() -> commits.wanted(state.applied()))) return;
-        state.folds().run();
-        View written = state.latest();
+    private void syncAhead() {
+        if (state.failure() != null || !state.withLock(() -> commits.needsCommit(state.applied()))) return;
+        state.flushCycle().run();
+        ReadView written = state.latest();
         if (state.failure() != null || !written.retain()) return; // The collection failed, was closed or flushed again. The commit syncs the files itself.
         try (written) {
-            files.force(written.reader());
-        } catch (IOException | RuntimeException broken) {
+            files.sync(written.reader());
+        } catch (IOException | RuntimeException cause) {
             state.run(() -> {
-                throw broken; // Ignored if the collection was closed concurrently.
+                throw cause; // Ignored if the collection was closed concurrently.
             });
         }
     }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metadata stored in the user data of a Lucene commit.
  *
- * @param folded the LSN of the last entry that the commit covers
+ * @param flushedLsn the LSN of the last entry that the commit covers
  */
-record CommitData(Lsn folded, RowCounts counts) {
+record CommitData(Lsn flushedLsn, RowCounts counts) {
 
-    static final CommitData NOTHING = new CommitData(Lsn.NONE, RowCounts.NONE);
+    static final CommitData NONE = new CommitData(Lsn.NONE, RowCounts.NONE);
 
     private static final String LSN = "lynse.lsn";
     private static final String ROWS = "lynse.rows";
@@ -25,7 +25,7 @@ record CommitData(Lsn folded, RowCounts counts) {
 
     Map<String, String> toMap() {
         return Map.of(
-                LSN, folded.toString(),
+                LSN, flushedLsn.toString(),
                 ROWS, Long.toString(counts.rows()),
                 TOMBSTONES, Long.toString(counts.tombstones()),
                 ROWS_EVER, Long.toString(counts.rowsEver()),
@@ -39,17 +39,17 @@ record CommitData(Lsn folded, RowCounts counts) {
         var values = new HashMap<String, String>();
         userData.forEach(entry -> values.put(entry.getKey(), entry.getValue()));
         return new CommitData(
-                new Lsn(number(values.get(LSN))),
+                new Lsn(parseNumber(values.get(LSN))),
                 new RowCounts(
-                        number(values.get(ROWS)),
-                        number(values.get(TOMBSTONES)),
-                        number(values.get(ROWS_EVER)),
-                        number(values.get(LARGEST_INT_ID)),
+                        parseNumber(values.get(ROWS)),
+                        parseNumber(values.get(TOMBSTONES)),
+                        parseNumber(values.get(ROWS_EVER)),
+                        parseNumber(values.get(LARGEST_INT_ID)),
                         Boolean.parseBoolean(values.get(HOLDS_TEXT_IDS)),
-                        number(values.get(LARGEST_STAMP))));
+                        parseNumber(values.get(LARGEST_STAMP))));
     }
 
-    private static long number(@Nullable String value) {
+    private static long parseNumber(@Nullable String value) {
         if (value == null) throw new IllegalArgumentException("the commit was not written by Lynse");
         return Long.parseLong(value);
     }

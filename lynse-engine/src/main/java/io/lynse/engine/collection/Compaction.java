@@ -12,7 +12,7 @@ import org.apache.lucene.index.Term;
 /** Removes tombstoned rows. Later views do not contain them, and Lucene reclaims their space when it merges the segments. */
 final class Compaction {
 
-    private static final int TERMS_AT_ONCE = 10_000;
+    private static final int DELETE_BATCH_SIZE = 10_000;
 
     private Compaction() {}
 
@@ -32,14 +32,14 @@ final class Compaction {
                 if (!segment.isTombstoned(doc)) continue;
                 terms.add(RowDocument.term(rows.key(doc)));
                 removed++;
-                if (terms.size() == TERMS_AT_ONCE) flush(writer, terms);
+                if (terms.size() == DELETE_BATCH_SIZE) deleteBatch(writer, terms);
             }
         }
-        flush(writer, terms);
+        deleteBatch(writer, terms);
         return removed;
     }
 
-    private static void flush(IndexWriter writer, ArrayList<Term> terms) throws IOException {
+    private static void deleteBatch(IndexWriter writer, ArrayList<Term> terms) throws IOException {
         if (!terms.isEmpty()) writer.deleteDocuments(terms.toArray(Term[]::new));
         terms.clear();
     }

@@ -2,9 +2,9 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
-import io.lynse.engine.flush.Folds;
+import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.HnswIndex;
-import io.lynse.engine.index.hnsw.Indexing;
+import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -13,7 +13,7 @@ import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
-import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.disk.DiskFull;
 import io.lynse.storage.resource.TaskGroup;
 import java.io.IOException;
@@ -38,54 +38,54 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OpenCollections.class);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
-    private record Broken(CollectionUnavailableException why, Lsn folded) {}
+    private record FailedCollection(CollectionUnavailableException cause, Lsn flushedLsn) {}
 
-    private record Dropped(Lsn created, Lsn lsn, Path folder) {}
+    private record Dropped(Lsn created, Lsn lsn, Path directory) {}
 
     private final Path root;
-    private final Folds folds;
-    private final Indexing indexing;
-    private final long verifyAtOnceBytes;
+    private final FlushScheduler flushScheduler;
+    private final IndexScheduler indexScheduler;
+    private final long verifyOnOpenBytes;
     private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
-    private final Map<CollectionId, Broken> broken = new ConcurrentHashMap<>();
-    private final Map<CollectionId, Lsn> behind = new ConcurrentHashMap<>(); // Reopened collections that have not replayed the log yet.
+    private final Map<CollectionId, FailedCollection> broken = new ConcurrentHashMap<>();
+    private final Map<CollectionId, Lsn> awaitingReplay = new ConcurrentHashMap<>(); // Reopened collections that have not replayed the log yet.
     private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
-    public OpenCollections(Path root, Folds folds, Indexing indexing, long verifyAtOnceBytes) {
+    public OpenCollections(Path root, FlushScheduler flushScheduler, IndexScheduler indexScheduler, long verifyOnOpenBytes) {
         this.root = root;
-        this.verifyAtOnceBytes = verifyAtOnceBytes;
-        this.folds = folds;
-        this.indexing = indexing;
+        this.verifyOnOpenBytes = verifyOnOpenBytes;
+        this.flushScheduler = flushScheduler;
+        this.indexScheduler = indexScheduler;
     }
 
-    public Path folder(CollectionId id) {
+    public Path directory(CollectionId id) {
         return root.resolve(id.toString());
     }
 
-    /** @param folded the LSN up to which the files contain all entries. If it is {@link Lsn#NONE}, the files need not exist. */
-    public void open(CollectionRecord record, Lsn folded) {
+    /** @param flushedLsn the LSN up to which the files contain all entries. If it is {@link Lsn#NONE}, the files need not exist. */
+    public void open(CollectionRecord record, Lsn flushedLsn) {
         CollectionId id = record.info().id();
         try {
             open.put(id, Collection.open(
-                    folder(id), id, record.info().dimension(), record.info().elementType(), record.created(), folded, folds,
-                    HnswIndex.of(record.info().indexMode(), record.indexParameters()), indexing, verifyAtOnceBytes));
-        } catch (CollectionUnavailableException why) {
-            markUnavailable(id, folded, why);
+                    directory(id), id, record.info().dimension(), record.info().elementType(), record.created(), flushedLsn, flushScheduler,
+                    HnswIndex.of(record.info().indexMode(), record.indexParameters()), indexScheduler, verifyOnOpenBytes));
+        } catch (CollectionUnavailableException cause) {
+            markUnavailable(id, flushedLsn, cause);
         }
     }
 
     @Override
-    public void markUnavailable(CollectionId id, Lsn folded, CollectionUnavailableException why) {
-        broken.put(id, new Broken(why, folded)); // Record this first, so that a concurrent lookup does not report NotFound.
-        Collection was = open.remove(id);
-        if (was != null) was.close();
-        log.atError().addKeyValue("collection", id).addKeyValue("path", folder(id)).setCause(why).log("collection unavailable");
+    public void markUnavailable(CollectionId id, Lsn flushedLsn, CollectionUnavailableException why) {
+        broken.put(id, new FailedCollection(why, flushedLsn)); // Record this first, so that a concurrent lookup does not report NotFound.
+        Collection previous = open.remove(id);
+        if (previous != null) previous.close();
+        log.atError().addKeyValue("collection", id).addKeyValue("path", directory(id)).setCause(why).log("collection unavailable");
     }
 
     /** Returns whether any collection is unavailable because the disk was full. */
-    public boolean anyWantsRoom() {
-        return open.values().stream().anyMatch(found -> DiskFull.is(found.failure())) || broken.values().stream().anyMatch(found -> DiskFull.is(found.why));
+    public boolean anyFailedOnFullDisk() {
+        return open.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.failure())) || broken.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.cause));
     }
 
     /**
@@ -94,35 +94,35 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      * @param applied the last applied entry
      * @return the last entry that each of them holds
      */
-    public Lsn reopenForRoom(CatalogImage catalog, Lsn applied) {
-        Lsn held = applied;
+    public Lsn reopenAfterDiskFull(CatalogImage catalog, Lsn applied) {
+        Lsn lowest = applied;
         for (CollectionRecord record : catalog.records()) {
             CollectionId id = record.info().id();
-            Collection was = open.get(id);
-            Broken why = broken.get(id);
-            if (!DiskFull.is(was != null ? was.failure() : why != null ? why.why : null)) continue;
-            Lsn folded = flushedLsn(id, applied);
-            if (was != null) was.close();
-            behind.put(id, folded);
-            open(record, folded);
+            Collection previous = open.get(id);
+            FailedCollection unavailable = broken.get(id);
+            if (!DiskFull.isCauseOf(previous != null ? previous.failure() : unavailable != null ? unavailable.cause : null)) continue;
+            Lsn flushedLsn = flushedLsn(id, applied);
+            if (previous != null) previous.close();
+            awaitingReplay.put(id, flushedLsn);
+            open(record, flushedLsn);
             if (open.containsKey(id)) broken.remove(id);
-            held = Collections.min(List.of(held, new StoredCollection(id, record.created()).covered(appliedLsn(id))));
-            log.atInfo().addKeyValue("collection", id).addKeyValue("folded_lsn", folded).log("reopened collection after disk space was freed");
+            lowest = Collections.min(List.of(lowest, new StoredCollection(id, record.created()).covered(appliedLsn(id))));
+            log.atInfo().addKeyValue("collection", id).addKeyValue("folded_lsn", flushedLsn).log("reopened collection after disk space was freed");
         }
-        return held;
+        return lowest;
     }
 
     /** Makes the reopened collections unavailable because log replay failed. Their state is incomplete, so it must not be read or committed. */
-    public void leftBehind(Throwable why) {
-        behind.forEach((id, folded) -> {
-            if (open.containsKey(id)) markUnavailable(id, folded, new CollectionUnavailableException("its files end at LSN " + folded + " and the later log entries cannot be read: " + why.getMessage(), why));
+    public void onReplayFailed(Throwable cause) {
+        awaitingReplay.forEach((id, flushedLsn) -> {
+            if (open.containsKey(id)) markUnavailable(id, flushedLsn, new CollectionUnavailableException("its files end at LSN " + flushedLsn + " and the later log entries cannot be read: " + cause.getMessage(), cause));
         });
-        behind.clear();
+        awaitingReplay.clear();
     }
 
     /** Makes the reopened collections readable after log replay has finished. */
-    public void caughtUp() {
-        behind.clear();
+    public void onReplayFinished() {
+        awaitingReplay.clear();
     }
 
     /**
@@ -130,36 +130,36 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      *
      * @throws LynseException the same errors as {@link #get}
      */
-    public Collection toRead(CollectionId id) {
+    public Collection getForRead(CollectionId id) {
         Collection found = get(id); // Look it up first, because it may be reopened concurrently.
-        if (behind.containsKey(id)) {
+        if (awaitingReplay.containsKey(id)) {
             throw new LynseException(new LynseError.Unavailable("collection " + id + " is being reopened after the disk was full", RETRY_AFTER));
         }
         return found;
     }
 
     /** Requests the index that the collection's catalog record specifies. */
-    public void index(CollectionRecord record) {
+    public void requestIndex(CollectionRecord record) {
         Collection found = open.get(record.info().id());
-        if (found != null) found.want(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
+        if (found != null) found.requestIndex(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
     }
 
     /** Closes a dropped collection. Its folder goes when {@link #deleteDroppedFolders} is told that the catalog on disk knows of it. */
     public void drop(CollectionRecord record, Lsn lsn) {
         CollectionId id = record.info().id();
-        Collection was = open.remove(id);
-        if (was != null) was.close();
+        Collection previous = open.remove(id);
+        if (previous != null) previous.close();
         broken.remove(id);
-        dropped.add(new Dropped(record.created(), lsn, folder(id)));
+        dropped.add(new Dropped(record.created(), lsn, directory(id)));
     }
 
     @Override
     public void deleteDroppedFolders(Lsn persisted, List<Lsn> held) {
-        for (Dropped gone : List.copyOf(dropped)) {
-            boolean isHeld = held.stream().anyMatch(lsn -> gone.created.compareTo(lsn) <= 0 && lsn.compareTo(gone.lsn) < 0);
-            if (isHeld || gone.lsn.compareTo(persisted) > 0) continue;
-            delete(gone.folder);
-            dropped.remove(gone);
+        for (Dropped candidate : List.copyOf(dropped)) {
+            boolean isRetained = held.stream().anyMatch(lsn -> candidate.created.compareTo(lsn) <= 0 && lsn.compareTo(candidate.lsn) < 0);
+            if (isRetained || candidate.lsn.compareTo(persisted) > 0) continue;
+            delete(candidate.directory);
+            dropped.remove(candidate);
         }
     }
 
@@ -169,13 +169,13 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     /** Deletes the directories of collections that are not in the catalog on disk. A crash can leave them behind after a drop or a create. */
-    public void deleteStrays(CatalogImage persisted) {
+    public void deleteOrphans(CatalogImage persisted) {
         if (!Files.isDirectory(root)) return;
         Set<String> known = persisted.records().stream().map(record -> record.info().id().toString()).collect(Collectors.toSet());
-        try (Stream<Path> folders = Files.list(root)) {
-            folders.filter(folder -> !known.contains(folder.getFileName().toString())).forEach(OpenCollections::delete);
+        try (Stream<Path> directories = Files.list(root)) {
+            directories.filter(directory -> !known.contains(directory.getFileName().toString())).forEach(OpenCollections::delete);
         } catch (IOException failure) {
-            throw new EngineOpenException("cannot list " + root + ": " + failure, failure);
+            throw new StorageOpenException("cannot list " + root + ": " + failure, failure);
         }
     }
 
@@ -183,10 +183,10 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public Collection get(CollectionId id) {
         Collection found = open.get(id);
         if (found != null) return found;
-        Broken why = broken.get(id);
-        if (why == null && closed) throw new LynseException(new LynseError.Unavailable("the node is stopping, or its data is being replaced", RETRY_AFTER));
-        if (why == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
-        throw new LynseException(new LynseError.Unavailable(reason(id, why), RETRY_AFTER), why.why);
+        FailedCollection unavailable = broken.get(id);
+        if (unavailable == null && closed) throw new LynseException(new LynseError.Unavailable("the node is stopping, or its data is being replaced", RETRY_AFTER));
+        if (unavailable == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        throw new LynseException(new LynseError.Unavailable(reason(id, unavailable), RETRY_AFTER), unavailable.cause);
     }
 
     /** Returns an open collection, even if it has failed. Returns null if it was never opened, was marked unavailable or was dropped. */
@@ -198,29 +198,29 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public @Nullable String unavailableReason(CollectionId id) {
         Collection found = open.get(id);
         if (found != null) return found.failure() == null ? null : found.failure().getMessage();
-        Broken why = broken.get(id);
+        FailedCollection why = broken.get(id);
         return why == null ? null : reason(id, why);
     }
 
     /** As {@link #unavailableReason}, but not of a collection whose files are sound: it waits for room on the disk, or for a start with enough memory. */
-    public @Nullable String damage(CollectionId id) {
+    public @Nullable String corruptionReason(CollectionId id) {
         Collection found = open.get(id);
-        Broken given = broken.get(id);
-        CollectionUnavailableException why = found != null ? found.failure() : given != null ? given.why : null;
-        return DiskFull.is(why) || isStarved(why) ? null : unavailableReason(id);
+        FailedCollection unavailable = broken.get(id);
+        CollectionUnavailableException cause = found != null ? found.failure() : unavailable != null ? unavailable.cause : null;
+        return DiskFull.isCauseOf(cause) || isJvmError(cause) ? null : unavailableReason(id);
     }
 
     /** Returns the reason for a collection that is unavailable until the process restarts, or null if there is none. */
-    public @Nullable String starved() {
+    public @Nullable String restartRequiredReason() {
         for (Collection each : open.values()) {
-            if (isStarved(each.failure())) return unavailableReason(each.id());
+            if (isJvmError(each.failure())) return unavailableReason(each.id());
         }
-        return broken.entrySet().stream().filter(each -> isStarved(each.getValue().why)).findFirst().map(each -> reason(each.getKey(), each.getValue())).orElse(null);
+        return broken.entrySet().stream().filter(each -> isJvmError(each.getValue().cause)).findFirst().map(each -> reason(each.getKey(), each.getValue())).orElse(null);
     }
 
     /** Returns whether the cause is a JVM error such as out of memory, which leaves the files intact. */
-    private static boolean isStarved(@Nullable CollectionUnavailableException why) {
-        return why != null && why.getCause() instanceof Error;
+    private static boolean isJvmError(@Nullable CollectionUnavailableException cause) {
+        return cause != null && cause.getCause() instanceof Error;
     }
 
     public List<Collection> all() {
@@ -242,9 +242,9 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     @Override
     public Lsn flushedLsn(CollectionId id, Lsn applied) {
         Collection found = open.get(id);
-        if (found != null) return found.foldedUpTo(applied);
-        Broken why = broken.get(id);
-        return why == null ? Lsn.NONE : why.folded;
+        if (found != null) return found.flushedUpTo(applied);
+        FailedCollection why = broken.get(id);
+        return why == null ? Lsn.NONE : why.flushedLsn;
     }
 
     @Override
@@ -276,7 +276,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         CommitPin pin = collection.pinCommit();
         if (pin != null) pins.put(id, pin);
         else if (find(id) == null) return null;
-        return collection.foldedUpTo(applied);
+        return collection.flushedUpTo(applied);
     }
 
     @Override
@@ -284,22 +284,22 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         closed = true; // Set this first, so that a concurrent lookup does not report NotFound.
         open.values().forEach(Collection::close);
         open.clear();
-        indexing.close();
+        indexScheduler.close();
     }
 
-    private static String reason(CollectionId id, Broken broken) {
-        String remedy = DiskFull.is(broken.why)
+    private static String reason(CollectionId id, FailedCollection broken) {
+        String remedy = DiskFull.isCauseOf(broken.cause)
                 ? "; it will be reopened when the disk has free space"
-                : isStarved(broken.why) ? "; restart the node to reopen it"
+                : isJvmError(broken.cause) ? "; restart the node to reopen it"
                 : "; its files were left unchanged and other collections are still served; restore the node's data directory from a backup, or drop the collection";
-        return "collection " + id + " is unavailable on this node: " + broken.why.getMessage() + remedy;
+        return "collection " + id + " is unavailable on this node: " + broken.cause.getMessage() + remedy;
     }
 
-    private static void delete(Path folder) {
+    private static void delete(Path directory) {
         try {
-            Collection.delete(folder);
+            Collection.delete(directory);
         } catch (RuntimeException failure) {
-            log.atWarn().addKeyValue("path", folder).setCause(failure).log("failed to delete the directory of a dropped collection; the next startup will retry");
+            log.atWarn().addKeyValue("path", directory).setCause(failure).log("failed to delete the directory of a dropped collection; the next startup will retry");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.flush.FoldLimits;
-import io.lynse.engine.memtable.Fold;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.memtable.MemtableFlush;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowDocument;
@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 final class SegmentWriter {
 
     private final CollectionFiles files;
-    private final FoldLimits limits;
+    private final FlushThresholds thresholds;
     private @Nullable RowDocument document; // Reused for every row.
 
-    SegmentWriter(CollectionFiles files, FoldLimits limits) {
+    SegmentWriter(CollectionFiles files, FlushThresholds thresholds) {
         this.files = files;
-        this.limits = limits;
+        this.thresholds = thresholds;
     }
 
     /** Writes the frozen memtable. It is immutable, so the collection lock is not needed. */
     void writeFrozen(RowTable rows) throws IOException {
         Layer frozen = rows.layers().frozen();
         if (frozen == null) throw new IllegalStateException("there is no frozen memtable");
-        Fold.into(files.writer(), frozen.rows(), document(rows));
+        MemtableFlush.writeTo(files.writer(), frozen.rows(), document(rows));
     }
 
     /** Opens the segments written so far. The caller must release them. */
@@ -40,9 +40,9 @@ final class SegmentWriter {
      * @throws io.lynse.error.LynseException InvalidArgument if the batch is rejected. Nothing is changed.
      */
     Ids writeThrough(RowTable rows, RowBatch batch, long clock) throws IOException {
-        long partRows = Math.max(1, limits.bytes() * batch.count() / RowTable.bytesOf(batch, rows.elementType()));
+        long partRows = Math.max(1, thresholds.bytes() * batch.count() / RowTable.estimateBytes(batch, rows.elementType()));
         Ids ids = rows.writeThrough(
-                batch, clock, (int) Math.min(partRows, batch.count()), recent -> Fold.into(files.writer(), recent, document(rows)));
+                batch, clock, (int) Math.min(partRows, batch.count()), part -> MemtableFlush.writeTo(files.writer(), part, document(rows)));
         reopen(rows);
         return ids;
     }
@@ -50,14 +50,14 @@ final class SegmentWriter {
     /** Reopens the segments. Requires the lock, and all rows must be flushed. */
     void reopen(RowTable rows) throws IOException {
         SegmentSet next = open(rows);
-        var masks = new Masks(next);
-        masks.take(rows.active().snapshot());
-        rows.folded(next, masks.overlay(), rows.filter());
+        var resolver = new OverlayResolver(next);
+        resolver.resolve(rows.active().snapshot());
+        rows.completeFlush(next, resolver.overlay(), rows.filter());
     }
 
     private RowDocument document(RowTable rows) {
-        RowDocument known = document;
-        if (known == null) document = known = new RowDocument(rows.dimension());
-        return known;
+        RowDocument cached = document;
+        if (cached == null) document = cached = new RowDocument(rows.dimension());
+        return cached;
     }
 }

@@ -5,32 +5,32 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The syntax tree of a {@code where} condition. {@link Evaluation} defines the semantics of each node. Values have the types that {@link io.lynse.model.field.Fields#toMap} returns. */
+/** The syntax tree of a {@code where} condition. {@link Evaluator} defines the semantics of each node. Values have the types that {@link io.lynse.model.field.Fields#toMap} returns. */
 sealed interface Expression {
 
     record Constant(@Nullable Object value) implements Expression {}
 
     /** A string literal that parses as a number. It acts as a number when it is compared with one. */
-    record Numeral(String text, Number number) implements Expression {}
+    record NumericString(String text, Number number) implements Expression {}
 
-    /** @param place the index of the field's name in {@link Filter#names} */
-    record Field(int place) implements Expression {}
+    /** @param index the index of the field's name in {@link Filter#names} */
+    record Field(int index) implements Expression {}
 
-    record Compared(Expression left, Comparison by, Expression right) implements Expression {}
+    record Compare(Expression left, Comparison operator, Expression right) implements Expression {}
 
     record Between(Expression value, Expression low, Expression high) implements Expression {}
 
     /** @param options the listed values, normalized with {@link Numbers#key} */
-    record Listed(Expression value, Set<Object> options, boolean orNull) implements Expression {}
+    record InList(Expression value, Set<Object> options, boolean containsNull) implements Expression {}
 
-    record Like(Expression text, Wildcards pattern) implements Expression {}
+    record Like(Expression text, LikePattern pattern) implements Expression {}
 
     /** Tests whether the pattern matches any part of the string. */
     record Regexp(Expression text, Pattern pattern) implements Expression {}
 
-    record Absent(Expression value) implements Expression {}
+    record IsNull(Expression value) implements Expression {}
 
-    record Holding(Expression array, Expression element) implements Expression {}
+    record Contains(Expression array, Expression element) implements Expression {}
 
     record Not(Expression condition) implements Expression {}
 
@@ -47,15 +47,15 @@ sealed interface Expression {
      *
      * @param conditions the conditions. The first true one selects the value with the same index.
      */
-    record Choice(List<Expression> conditions, List<Expression> values, Expression otherwise) implements Expression {}
+    record Case(List<Expression> conditions, List<Expression> values, Expression otherwise) implements Expression {}
 
     enum Comparison {
-        EQUAL("="), DIFFERENT("<>"), LESS("<"), AT_MOST("<="), GREATER(">"), AT_LEAST(">=");
+        EQUAL("="), NOT_EQUAL("<>"), LESS("<"), LESS_OR_EQUAL("<="), GREATER(">"), GREATER_OR_EQUAL(">=");
 
-        final String text;
+        final String symbol;
 
         Comparison(String text) {
-            this.text = text;
+            this.symbol = text;
         }
     }
 

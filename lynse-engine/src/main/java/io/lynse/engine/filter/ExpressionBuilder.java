@@ -2,21 +2,21 @@ package io.lynse.engine.filter;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.lynse.engine.filter.Expression.Absent;
+import io.lynse.engine.filter.Expression.IsNull;
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.Arithmetic;
 import io.lynse.engine.filter.Expression.Between;
 import io.lynse.engine.filter.Expression.Call;
-import io.lynse.engine.filter.Expression.Choice;
-import io.lynse.engine.filter.Expression.Compared;
+import io.lynse.engine.filter.Expression.Case;
+import io.lynse.engine.filter.Expression.Compare;
 import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.engine.filter.Expression.Constant;
 import io.lynse.engine.filter.Expression.Field;
-import io.lynse.engine.filter.Expression.Holding;
+import io.lynse.engine.filter.Expression.Contains;
 import io.lynse.engine.filter.Expression.Like;
-import io.lynse.engine.filter.Expression.Listed;
+import io.lynse.engine.filter.Expression.InList;
 import io.lynse.engine.filter.Expression.Not;
-import io.lynse.engine.filter.Expression.Numeral;
+import io.lynse.engine.filter.Expression.NumericString;
 import io.lynse.engine.filter.Expression.Operation;
 import io.lynse.engine.filter.Expression.Or;
 import io.lynse.engine.filter.Expression.Regexp;
@@ -63,13 +63,13 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     @Override
     public Expression visitCondition(WhereParser.ConditionContext condition) {
-        List<Expression> parts = all(condition.conjunction());
+        List<Expression> parts = visitAll(condition.conjunction());
         return parts.size() == 1 ? parts.getFirst() : new Or(parts);
     }
 
     @Override
     public Expression visitConjunction(WhereParser.ConjunctionContext conjunction) {
-        List<Expression> parts = all(conjunction.negation());
+        List<Expression> parts = visitAll(conjunction.negation());
         return parts.size() == 1 ? parts.getFirst() : new And(parts);
     }
 
@@ -83,25 +83,25 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         Expression value = visit(predicate.operand());
         return switch (predicate.test()) {
             case null -> value;
-            case WhereParser.ComparedContext test -> new Compared(value, comparison(test.getStart().getText()), visit(test.operand()));
-            case WhereParser.AbsentContext test -> negated(test.NOT(), new Absent(value));
-            case WhereParser.HoldingContext test -> new Holding(value, visit(test.operand()));
-            case WhereParser.ListedContext test -> negated(test.NOT(), listed(value, test.option()));
-            case WhereParser.BetweenContext test -> negated(test.NOT(), new Between(value, visit(test.operand(0)), visit(test.operand(1))));
-            case WhereParser.LikeContext test -> negated(test.NOT(), new Like(value, like(test.TEXT().getSymbol())));
-            case WhereParser.RegexpContext test -> negated(test.NOT(), new Regexp(value, regexp(test.TEXT().getSymbol())));
+            case WhereParser.ComparedContext test -> new Compare(value, comparison(test.getStart().getText()), visit(test.operand()));
+            case WhereParser.AbsentContext test -> negateIf(test.NOT(), new IsNull(value));
+            case WhereParser.HoldingContext test -> new Contains(value, visit(test.operand()));
+            case WhereParser.ListedContext test -> negateIf(test.NOT(), inList(value, test.option()));
+            case WhereParser.BetweenContext test -> negateIf(test.NOT(), new Between(value, visit(test.operand(0)), visit(test.operand(1))));
+            case WhereParser.LikeContext test -> negateIf(test.NOT(), new Like(value, like(test.TEXT().getSymbol())));
+            case WhereParser.RegexpContext test -> negateIf(test.NOT(), new Regexp(value, regexp(test.TEXT().getSymbol())));
             default -> throw new IllegalStateException("unknown predicate: " + predicate.getText());
         };
     }
 
     @Override
     public Expression visitOperand(WhereParser.OperandContext operand) {
-        return leftToRight(operand, operand.product());
+        return leftAssociative(operand, operand.product());
     }
 
     @Override
     public Expression visitProduct(WhereParser.ProductContext product) {
-        return leftToRight(product, product.factor());
+        return leftAssociative(product, product.factor());
     }
 
     @Override
@@ -117,16 +117,16 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     @Override
     public Expression visitConstant(WhereParser.ConstantContext constant) {
-        count(constant.getStart());
+        countValue(constant.getStart());
         Object value = value(constant.literal());
-        return value instanceof String text && Numbers.read(text) instanceof Number number ? new Numeral(text, number) : new Constant(value);
+        return value instanceof String text && Numbers.parse(text) instanceof Number number ? new NumericString(text, number) : new Constant(value);
     }
 
     @Override
     public Expression visitChoice(WhereParser.ChoiceContext choice) {
-        List<Expression> values = all(choice.operand());
+        List<Expression> values = visitAll(choice.operand());
         int cases = choice.condition().size();
-        return new Choice(all(choice.condition()), values.subList(0, cases), values.size() > cases ? values.getLast() : NULL);
+        return new Case(visitAll(choice.condition()), values.subList(0, cases), values.size() > cases ? values.getLast() : NULL);
     }
 
     @Override
@@ -135,7 +135,7 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
             case "TEXT", "VARCHAR", "STRING" -> Function.TO_TEXT;
             case "INTEGER", "INT", "BIGINT" -> Function.TO_INTEGER;
             case "REAL", "DOUBLE", "FLOAT" -> Function.TO_REAL;
-            default -> throw refused(cast.NAME().getSymbol(), "unknown type " + cast.NAME() + "; supported types are TEXT, INTEGER and REAL");
+            default -> throw invalidFilter(cast.NAME().getSymbol(), "unknown type " + cast.NAME() + "; supported types are TEXT, INTEGER and REAL");
         };
         return new Call(function, List.of(visit(cast.operand())));
     }
@@ -143,45 +143,45 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     @Override
     public Expression visitCall(WhereParser.CallContext call) {
         String name = call.NAME().getText().toUpperCase(Locale.ROOT);
-        Function function = Arrays.stream(Function.values()).filter(each -> each.isCalled && each.name().equals(name)).findFirst()
-                .orElseThrow(() -> refused(call.getStart(), "unknown function " + call.NAME() + "; supported functions are " + Arrays.stream(Function.values())
-                        .filter(each -> each.isCalled).map(Enum::name).collect(Collectors.joining(", "))));
-        int given = call.operand().size();
-        if (given < 1 || given > function.argumentsMax) throw refused(call.getStart(), name + " does not accept " + given + " arguments");
-        return new Call(function, all(call.operand()));
+        Function function = Arrays.stream(Function.values()).filter(each -> each.isCallable && each.name().equals(name)).findFirst()
+                .orElseThrow(() -> invalidFilter(call.getStart(), "unknown function " + call.NAME() + "; supported functions are " + Arrays.stream(Function.values())
+                        .filter(each -> each.isCallable).map(Enum::name).collect(Collectors.joining(", "))));
+        int argumentCount = call.operand().size();
+        if (argumentCount < 1 || argumentCount > function.argumentsMax) throw invalidFilter(call.getStart(), name + " does not accept " + argumentCount + " arguments");
+        return new Call(function, visitAll(call.operand()));
     }
 
     @Override
     public Expression visitField(WhereParser.FieldContext field) {
-        count(field.getStart());
-        String name = field.NAME() != null ? field.NAME().getText() : unquoted(field.QUOTED().getSymbol());
-        int place = names.indexOf(name);
-        if (place < 0) {
-            place = names.size();
+        countValue(field.getStart());
+        String name = field.NAME() != null ? field.NAME().getText() : unquote(field.QUOTED().getSymbol());
+        int index = names.indexOf(name);
+        if (index < 0) {
+            index = names.size();
             names.add(name);
         }
-        return new Field(place);
+        return new Field(index);
     }
 
-    private void count(Token value) {
-        if (++values > VALUES_MAX) throw refused(value, "the filter has more than " + VALUES_MAX + " fields and constants; use IN (...) for long lists");
+    private void countValue(Token value) {
+        if (++values > VALUES_MAX) throw invalidFilter(value, "the filter has more than " + VALUES_MAX + " fields and constants; use IN (...) for long lists");
     }
 
-    private List<Expression> all(List<? extends ParserRuleContext> parts) {
+    private List<Expression> visitAll(List<? extends ParserRuleContext> parts) {
         var expressions = new ArrayList<Expression>(parts.size()); // A stream would use more stack frames for nested conditions.
         for (ParserRuleContext part : parts) expressions.add(visit(part));
         return List.copyOf(expressions);
     }
 
-    private static Expression negated(@Nullable TerminalNode not, Expression condition) {
+    private static Expression negateIf(@Nullable TerminalNode not, Expression condition) {
         return not == null ? condition : new Not(condition);
     }
 
     /** Builds a left-associative chain from operands separated by operators. */
-    private Expression leftToRight(ParserRuleContext whole, List<? extends ParserRuleContext> parts) {
+    private Expression leftAssociative(ParserRuleContext parent, List<? extends ParserRuleContext> parts) {
         Expression result = visit(parts.getFirst());
         for (int i = 1; i < parts.size(); i++) {
-            Operation operation = switch (whole.getChild(2 * i - 1).getText()) {
+            Operation operation = switch (parent.getChild(2 * i - 1).getText()) {
                 case "+" -> Operation.PLUS;
                 case "-" -> Operation.MINUS;
                 case "*" -> Operation.TIMES;
@@ -193,30 +193,30 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     }
 
     private Expression arithmetic(Token at, Expression left, Operation operation, Expression right) {
-        if (++operations > ARITHMETIC_MAX) throw refused(at, "the filter has more than " + ARITHMETIC_MAX + " arithmetic operations");
+        if (++operations > ARITHMETIC_MAX) throw invalidFilter(at, "the filter has more than " + ARITHMETIC_MAX + " arithmetic operations");
         return new Arithmetic(left, operation, right);
     }
 
-    private static Comparison comparison(String sign) {
-        String usual = sign.equals("!=") ? "<>" : sign;
-        return Arrays.stream(Comparison.values()).filter(each -> each.text.equals(usual)).findFirst().orElseThrow();
+    private static Comparison comparison(String symbol) {
+        String canonical = symbol.equals("!=") ? "<>" : symbol;
+        return Arrays.stream(Comparison.values()).filter(each -> each.symbol.equals(canonical)).findFirst().orElseThrow();
     }
 
-    private static Listed listed(Expression value, List<WhereParser.OptionContext> given) {
+    private static InList inList(Expression value, List<WhereParser.OptionContext> items) {
         var options = new HashSet<Object>();
-        boolean orNull = false;
-        for (WhereParser.OptionContext each : given) {
+        boolean containsNull = false;
+        for (WhereParser.OptionContext each : items) {
             Object option = value(each.literal());
             if (each.literal().getStart() != each.getStart()) { // The literal has a minus sign.
-                if (!(option instanceof Number number)) throw refused(each.getStart(), "a minus sign must be followed by a number");
+                if (!(option instanceof Number number)) throw invalidFilter(each.getStart(), "a minus sign must be followed by a number");
                 option = Numbers.minus(0L, number);
             }
-            Number numeral = option instanceof String text ? Numbers.read(text) : null;
+            Number numeral = option instanceof String text ? Numbers.parse(text) : null;
             if (numeral != null) options.add(Numbers.key(numeral));
-            if (option == null) orNull = true;
+            if (option == null) containsNull = true;
             else options.add(Numbers.key(option));
         }
-        return new Listed(value, Set.copyOf(options), orNull);
+        return new InList(value, Set.copyOf(options), containsNull);
     }
 
     private static @Nullable Object value(WhereParser.LiteralContext literal) {
@@ -225,10 +225,10 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
             case WhereParser.TRUE -> true;
             case WhereParser.FALSE -> false;
             case WhereParser.NULL -> null;
-            case WhereParser.TEXT -> unquoted(start);
+            case WhereParser.TEXT -> unquote(start);
             default -> {
-                Number number = Numbers.read(literal.getText());
-                if (number == null) throw refused(start, "the number is out of range");
+                Number number = Numbers.parse(literal.getText());
+                if (number == null) throw invalidFilter(start, "the number is out of range");
                 yield number;
             }
         };
@@ -236,29 +236,29 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     private Pattern regexp(Token token) {
         try {
-            Pattern pattern = Patterns.compile(unquoted(token));
+            Pattern pattern = Patterns.compile(unquote(token));
             patternSteps += pattern.programSize();
-            if (patternSteps > PATTERN_STEPS_MAX) throw refused(token, "the filter's regular expressions are too large in total");
+            if (patternSteps > PATTERN_STEPS_MAX) throw invalidFilter(token, "the filter's regular expressions are too large in total");
             return pattern;
-        } catch (PatternSyntaxException wrong) {
-            throw refused(token, String.valueOf(wrong.getMessage()));
+        } catch (PatternSyntaxException invalid) {
+            throw invalidFilter(token, String.valueOf(invalid.getMessage()));
         }
     }
 
-    private static Wildcards like(Token token) {
-        String pattern = unquoted(token);
-        if (pattern.length() > Patterns.CHARS_MAX) throw refused(token, Patterns.TOO_LONG);
-        return new Wildcards(pattern);
+    private static LikePattern like(Token token) {
+        String pattern = unquote(token);
+        if (pattern.length() > Patterns.CHARS_MAX) throw invalidFilter(token, Patterns.TOO_LONG);
+        return new LikePattern(pattern);
     }
 
     /** Removes the enclosing quotes and unescapes doubled quotes. */
-    private static String unquoted(Token token) {
+    private static String unquote(Token token) {
         String quoted = token.getText();
         String quote = quoted.substring(0, 1);
         return quoted.substring(1, quoted.length() - 1).replace(quote + quote, quote);
     }
 
-    private static RuntimeException refused(Token at, String reason) {
-        return Filter.refused(at.getStartIndex(), reason);
+    private static RuntimeException invalidFilter(Token at, String reason) {
+        return Filter.invalidFilter(at.getStartIndex(), reason);
     }
 }

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** Adapts a filter to Lucene's {@code Weight} interface, so that the query cache can store its matches per segment. */
 final class FieldsWeight extends ConstantScoreWeight {
 
-    private static final float COST = 100; // The cost of evaluating one row, in Lucene's unit of simple operations.
+    private static final float MATCH_COST = 100; // The cost of evaluating one row, in Lucene's unit of simple operations.
 
     private final Filter filter;
     private final Deadline deadline;
-    private boolean asked;
+    private boolean scorerRequested;
 
     FieldsWeight(Filter filter, Deadline deadline) {
         super(new FieldsQuery(filter.text()), 1);
@@ -34,13 +34,13 @@ final class FieldsWeight extends ConstantScoreWeight {
     }
 
     /** Returns whether a scorer was requested from this weight, which indicates a cache miss. */
-    boolean isAsked() {
-        return asked;
+    boolean wasScorerRequested() {
+        return scorerRequested;
     }
 
     @Override
     public ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
-        asked = true;
+        scorerRequested = true;
         BinaryDocValues fields = segment.reader().getBinaryDocValues(RowDocument.FIELDS);
         if (fields == null) throw new CorruptIndexException("segment has no doc values for field " + RowDocument.FIELDS, segment.toString());
         Filter.Matcher matcher = filter.matcher(deadline);
@@ -53,7 +53,7 @@ final class FieldsWeight extends ConstantScoreWeight {
 
             @Override
             public float matchCost() {
-                return COST;
+                return MATCH_COST;
             }
         };
         return ConstantScoreScorerSupplier.fromIterator(TwoPhaseIterator.asDocIdSetIterator(rows), 1, ScoreMode.COMPLETE_NO_SCORES, segment.reader().maxDoc());
@@ -67,7 +67,7 @@ final class FieldsWeight extends ConstantScoreWeight {
     /** The cache key of a filter. Filters with the same text are equal. */
     private static final class FieldsQuery extends Query implements Accountable {
 
-        private static final long BYTES = 64; // Overhead in addition to the text.
+        private static final long BASE_BYTES = 64; // Overhead in addition to the text.
 
         private final Condition text;
 
@@ -77,7 +77,7 @@ final class FieldsWeight extends ConstantScoreWeight {
 
         @Override
         public long ramBytesUsed() {
-            return BYTES + (long) Character.BYTES * text.text().length();
+            return BASE_BYTES + (long) Character.BYTES * text.text().length();
         }
 
         @Override

@@ -49,10 +49,10 @@ public final class Filter {
     public static Filter of(Condition condition) {
         var lexer = new WhereLexer(CharStreams.fromString(condition.text()));
         lexer.removeErrorListeners();
-        lexer.addErrorListener(REFUSING);
+        lexer.addErrorListener(THROWING_LISTENER);
         var parser = new WhereParser(new CommonTokenStream(lexer));
         parser.removeErrorListeners();
-        parser.addErrorListener(REFUSING);
+        parser.addErrorListener(THROWING_LISTENER);
         parser.addParseListener(new DepthLimit());
         var builder = new ExpressionBuilder();
         Expression root = builder.visit(parser.filter());
@@ -73,10 +73,10 @@ public final class Filter {
     final class Matcher {
 
         private final FieldPicker picker = new FieldPicker(names);
-        private final Effort effort;
+        private final DeadlineChecker deadlineChecker;
 
         Matcher(Deadline deadline) {
-            effort = new Effort(deadline);
+            deadlineChecker = new DeadlineChecker(deadline);
         }
 
         /**
@@ -86,26 +86,26 @@ public final class Filter {
          * @throws LynseException DeadlineExceeded if the deadline has passed
          */
         boolean matches(byte[] fields, int from) {
-            effort.spend(ROW_STEPS);
-            return new Evaluation(picker.pick(fields, from), effort).isTrue(condition);
+            deadlineChecker.spend(ROW_STEPS);
+            return new Evaluator(picker.pick(fields, from), deadlineChecker).isTrue(condition);
         }
     }
 
     /**
      * Creates the error for an invalid condition.
      *
-     * @param at the zero-based position of the error in the text
+     * @param position the zero-based position of the error in the text
      * @param reason the explanation. It is truncated, because it may quote too much text to fit in gRPC trailers.
      */
-    static LynseException refused(int at, String reason) {
-        String told = reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + " ...";
-        return new LynseException(LynseError.invalid("where", "Invalid argument: invalid where clause at character " + (at + 1) + ": " + told));
+    static LynseException invalidFilter(int position, String reason) {
+        String shortened = reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + " ...";
+        return new LynseException(LynseError.invalid("where", "Invalid argument: invalid where clause at character " + (position + 1) + ": " + shortened));
     }
 
-    private static final ANTLRErrorListener REFUSING = new BaseErrorListener() {
+    private static final ANTLRErrorListener THROWING_LISTENER = new BaseErrorListener() {
         @Override
-        public void syntaxError(Recognizer<?, ?> by, @Nullable Object symbol, int line, int column, String reason, @Nullable RecognitionException cause) {
-            throw refused(symbol instanceof Token token ? token.getStartIndex() : by instanceof Lexer lexer ? lexer._tokenStartCharIndex : column, reason);
+        public void syntaxError(Recognizer<?, ?> recognizer, @Nullable Object symbol, int line, int column, String reason, @Nullable RecognitionException cause) {
+            throw invalidFilter(symbol instanceof Token token ? token.getStartIndex() : recognizer instanceof Lexer lexer ? lexer._tokenStartCharIndex : column, reason);
         }
     };
 
@@ -116,7 +116,7 @@ public final class Filter {
 
         @Override
         public void enterEveryRule(ParserRuleContext rule) {
-            if (++depth > DEPTH_MAX) throw refused(rule.getStart().getStartIndex(), "the condition is nested too deeply");
+            if (++depth > DEPTH_MAX) throw invalidFilter(rule.getStart().getStartIndex(), "the condition is nested too deeply");
         }
 
         @Override

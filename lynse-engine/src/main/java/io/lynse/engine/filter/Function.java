@@ -10,26 +10,26 @@ import org.jspecify.annotations.Nullable;
 enum Function {
     LOWER(1) {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             return values.getFirst() instanceof String text ? text.toLowerCase(Locale.ROOT) : null;
         }
     },
     UPPER(1) {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             return values.getFirst() instanceof String text ? text.toUpperCase(Locale.ROOT) : null;
         }
     },
     /** Returns the length in Unicode code points. */
     LENGTH(1) {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             return values.getFirst() instanceof String text ? (Object) (long) text.codePointCount(0, text.length()) : null;
         }
     },
     ABS(1) {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             if (!(values.getFirst() instanceof Number number)) return null;
             return Numbers.compare(number, 0L) < 0 ? Numbers.minus(0L, number) : number;
         }
@@ -37,13 +37,13 @@ enum Function {
     /** Returns the first non-null argument. */
     COALESCE(Integer.MAX_VALUE) {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             return values.stream().filter(Objects::nonNull).findFirst().orElse(null);
         }
     },
     TO_TEXT {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             Object value = values.getFirst();
             return value instanceof String || value instanceof Number || value instanceof Boolean ? value.toString() : null;
         }
@@ -51,41 +51,41 @@ enum Function {
     /** Truncates the fractional part. */
     TO_INTEGER {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             Number number = number(values.getFirst());
-            return number == null ? null : Numbers.plain(new BigDecimal(number.toString()).toBigInteger());
+            return number == null ? null : Numbers.narrow(new BigDecimal(number.toString()).toBigInteger());
         }
     },
     TO_REAL {
         @Override
-        @Nullable Object of(List<@Nullable Object> values) {
+        @Nullable Object apply(List<@Nullable Object> values) {
             Number number = number(values.getFirst());
             return number == null || !Double.isFinite(number.doubleValue()) ? null : number.doubleValue();
         }
     };
 
     /** Whether filters can call the function by name. The other functions implement {@code CAST}. */
-    final boolean isCalled;
+    final boolean isCallable;
 
     /** The maximum number of arguments. The minimum is one. */
     final int argumentsMax;
 
     Function(int argumentsMax) {
-        isCalled = true;
+        isCallable = true;
         this.argumentsMax = argumentsMax;
     }
 
     Function() {
-        isCalled = false;
+        isCallable = false;
         argumentsMax = 1;
     }
 
-    abstract @Nullable Object of(List<@Nullable Object> values);
+    abstract @Nullable Object apply(List<@Nullable Object> values);
 
     private static @Nullable Number number(@Nullable Object value) {
         return switch (value) {
             case Number number -> number;
-            case String text -> Numbers.read(text);
+            case String text -> Numbers.parse(text);
             case null, default -> null;
         };
     }

@@ -15,18 +15,18 @@ final class Numbers {
     private Numbers() {}
 
     /** Parses a number. Returns null if the text is not a number or is out of range. */
-    static @Nullable Number read(String text) {
+    static @Nullable Number parse(String text) {
         if (!text.chars().allMatch(c -> "0123456789-+.eE".indexOf(c) >= 0)) return null;
         try {
-            if (text.length() <= DIGITS_MAX && text.chars().noneMatch(c -> ".eE".indexOf(c) >= 0)) return plain(new BigInteger(text));
+            if (text.length() <= DIGITS_MAX && text.chars().noneMatch(c -> ".eE".indexOf(c) >= 0)) return narrow(new BigInteger(text));
             double value = Double.parseDouble(text);
             return Double.isFinite(value) ? value : null;
-        } catch (NumberFormatException none) {
+        } catch (NumberFormatException notANumber) {
             return null;
         }
     }
 
-    static Number plain(BigInteger value) {
+    static Number narrow(BigInteger value) {
         return value.bitLength() < Long.SIZE ? (Number) value.longValue() : value;
     }
 
@@ -44,19 +44,19 @@ final class Numbers {
     static Object key(Object value) {
         if (!(value instanceof Double real)) return value;
         if (real != Math.rint(real)) return real;
-        return plain(new BigDecimal(real).toBigInteger());
+        return narrow(new BigDecimal(real).toBigInteger());
     }
 
     static Number plus(Number a, Number b) {
-        return isIntegral(a, b) ? plain(integer(a).add(integer(b))) : (Number) (a.doubleValue() + b.doubleValue());
+        return isIntegral(a, b) ? narrow(integer(a).add(integer(b))) : (Number) (a.doubleValue() + b.doubleValue());
     }
 
     static Number minus(Number a, Number b) {
-        return isIntegral(a, b) ? plain(integer(a).subtract(integer(b))) : (Number) (a.doubleValue() - b.doubleValue());
+        return isIntegral(a, b) ? narrow(integer(a).subtract(integer(b))) : (Number) (a.doubleValue() - b.doubleValue());
     }
 
     static Number times(Number a, Number b) {
-        return isIntegral(a, b) ? plain(integer(a).multiply(integer(b))) : (Number) (a.doubleValue() * b.doubleValue());
+        return isIntegral(a, b) ? narrow(integer(a).multiply(integer(b))) : (Number) (a.doubleValue() * b.doubleValue());
     }
 
     private static boolean isIntegral(Number a, Number b) {

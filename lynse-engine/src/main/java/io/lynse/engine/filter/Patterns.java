@@ -10,7 +10,7 @@ final class Patterns {
     static final int CHARS_MAX = 1_000;
     static final String TOO_LONG = "a pattern can have at most " + CHARS_MAX + " characters";
 
-    private static final long WRITTEN_OUT_MAX = 500_000;
+    private static final long EXPANDED_SIZE_MAX = 500_000;
 
     private static final java.util.regex.Pattern REPETITIONS = java.util.regex.Pattern.compile("\\{(\\d*),?(\\d*)\\}");
 
@@ -19,11 +19,11 @@ final class Patterns {
     /** @throws PatternSyntaxException if the pattern is invalid or would use too much memory */
     static Pattern compile(String pattern) {
         if (pattern.length() > CHARS_MAX) throw new PatternSyntaxException(TOO_LONG);
-        long writtenOut = pattern.length();
+        long expandedSize = pattern.length();
         for (MatchResult counts : REPETITIONS.matcher(pattern).results().toList()) {
             // Assume the worst case, in which all repetitions are nested.
-            writtenOut *= Math.max(count(counts.group(1)), count(counts.group(2)));
-            if (writtenOut > WRITTEN_OUT_MAX) throw new PatternSyntaxException("the pattern's repetition counts are too large");
+            expandedSize *= Math.max(count(counts.group(1)), count(counts.group(2)));
+            if (expandedSize > EXPANDED_SIZE_MAX) throw new PatternSyntaxException("the pattern's repetition counts are too large");
         }
         return Pattern.compile(pattern);
     }

@@ -10,7 +10,7 @@ import io.lynse.storage.resource.TaskPool;
  */
 public final class FlushResources implements AutoCloseable {
 
-    final RecentBudget budget;
+    final MemtableBudget budget;
     final ChunkPool chunks;
     final TaskPool threads;
 
@@ -19,8 +19,8 @@ public final class FlushResources implements AutoCloseable {
      * @param memtableBytesMax the budget for all memtables together
      * @param observer         is notified when a write waits for the budget
      */
-    public FlushResources(FoldLimits limits, long memtableBytesMax, int threadCount, FoldObserver observer) {
-        budget = new RecentBudget(memtableBytesMax, observer);
+    public FlushResources(FlushThresholds limits, long memtableBytesMax, int threadCount, FlushObserver observer) {
+        budget = new MemtableBudget(memtableBytesMax, observer);
         chunks = new ChunkPool(Math.min(memtableBytesMax, 3 * limits.bytes()));
         threads = TaskPool.fixed("lynse-fold", threadCount);
     }

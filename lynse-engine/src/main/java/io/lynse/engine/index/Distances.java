@@ -8,7 +8,7 @@ public final class Distances {
     /** The mean radius of the Earth in metres (IUGG). */
     private static final double EARTH_RADIUS_METRES = 6_371_008.8;
 
-    private static final float BIT_ABOVE = 0.5f;
+    private static final float BIT_THRESHOLD = 0.5f;
 
     private Distances() {}
 
@@ -76,7 +76,7 @@ public final class Distances {
     static double hamming(float[] a, float[] b) {
         int differing = 0;
         for (int i = 0; i < a.length; i++) {
-            if (a[i] > BIT_ABOVE != b[i] > BIT_ABOVE) differing++;
+            if (a[i] > BIT_THRESHOLD != b[i] > BIT_THRESHOLD) differing++;
         }
         return differing;
     }
@@ -86,8 +86,8 @@ public final class Distances {
         int both = 0;
         int either = 0;
         for (int i = 0; i < a.length; i++) {
-            boolean inA = a[i] > BIT_ABOVE;
-            boolean inB = b[i] > BIT_ABOVE;
+            boolean inA = a[i] > BIT_THRESHOLD;
+            boolean inB = b[i] > BIT_THRESHOLD;
             if (inA && inB) both++;
             if (inA || inB) either++;
         }
@@ -99,8 +99,8 @@ public final class Distances {
         int both = 0;
         int members = 0;
         for (int i = 0; i < a.length; i++) {
-            boolean inA = a[i] > BIT_ABOVE;
-            boolean inB = b[i] > BIT_ABOVE;
+            boolean inA = a[i] > BIT_THRESHOLD;
+            boolean inB = b[i] > BIT_THRESHOLD;
             if (inA && inB) both++;
             members += (inA ? 1 : 0) + (inB ? 1 : 0);
         }
@@ -142,7 +142,7 @@ public final class Distances {
 
     /** Returns the great-circle distance in metres between two [longitude, latitude] points in degrees. Returns NaN if a coordinate is out of range or the dimension is not 2. */
     static double haversine(float[] a, float[] b) {
-        if (a.length != 2 || !onEarth(a) || !onEarth(b)) return Double.NaN;
+        if (a.length != 2 || !isValidCoordinate(a) || !isValidCoordinate(b)) return Double.NaN;
         double latitudes = Math.sin(Math.toRadians((double) b[1] - a[1]) / 2);
         double longitudes = Math.sin(Math.toRadians((double) b[0] - a[0]) / 2);
         double chord = latitudes * latitudes
@@ -150,7 +150,7 @@ public final class Distances {
         return 2 * EARTH_RADIUS_METRES * Math.asin(Math.sqrt(Math.min(1, chord)));
     }
 
-    private static boolean onEarth(float[] point) {
+    private static boolean isValidCoordinate(float[] point) {
         return Math.abs(point[0]) <= 180 && Math.abs(point[1]) <= 90;
     }
 

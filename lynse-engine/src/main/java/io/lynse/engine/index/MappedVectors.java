@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public record MappedVectors(ElementType elements, @Nullable MemorySegment memory) {
 
     /** Implemented by float32 vector values that are stored as float16. They must not expose their file through {@link HasIndexSlice}, because Lucene's scorers would read it as float32. */
-    public interface Halves {
+    public interface Float16Storage {
         @Nullable MemorySegment halves();
     }
 
     public static MappedVectors of(FloatVectorValues values) throws IOException {
-        if (values instanceof Halves stored) return new MappedVectors(ElementType.FLOAT16, stored.halves());
+        if (values instanceof Float16Storage stored) return new MappedVectors(ElementType.FLOAT16, stored.halves());
         return new MappedVectors(ElementType.FLOAT32, values instanceof HasIndexSlice file ? memory(file) : null);
     }
 

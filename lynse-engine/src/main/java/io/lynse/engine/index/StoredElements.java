@@ -22,10 +22,10 @@ public final class StoredElements {
      *
      * @param target an array of at least {@code count} elements
      */
-    public static void read(ElementType type, MemorySegment memory, long at, float[] target, int count) {
+    public static void read(ElementType type, MemorySegment memory, long offset, float[] target, int count) {
         switch (type) {
-            case FLOAT32 -> MemorySegment.copy(memory, FLOAT, at, target, 0, count);
-            case FLOAT16 -> readHalves(memory, at, new short[count], target, count);
+            case FLOAT32 -> MemorySegment.copy(memory, FLOAT, offset, target, 0, count);
+            case FLOAT16 -> readHalves(memory, offset, new short[count], target, count);
         }
     }
 
@@ -34,19 +34,19 @@ public final class StoredElements {
      *
      * @param buffer a scratch array of at least {@code count} elements
      */
-    public static void readHalves(MemorySegment memory, long at, short[] buffer, float[] target, int count) {
-        MemorySegment.copy(memory, HALF, at, buffer, 0, count);
+    public static void readHalves(MemorySegment memory, long offset, short[] buffer, float[] target, int count) {
+        MemorySegment.copy(memory, HALF, offset, buffer, 0, count);
         widen(buffer, target, count);
     }
 
     /** Writes the first {@code count} components. Conversion to float16 rounds to nearest, with ties to even. */
-    public static void write(ElementType type, float[] source, int count, MemorySegment memory, long at) {
+    public static void write(ElementType type, float[] source, int count, MemorySegment memory, long offset) {
         switch (type) {
-            case FLOAT32 -> MemorySegment.copy(source, 0, memory, FLOAT, at, count);
+            case FLOAT32 -> MemorySegment.copy(source, 0, memory, FLOAT, offset, count);
             case FLOAT16 -> {
                 var halves = new short[count];
                 narrow(source, halves, count);
-                MemorySegment.copy(halves, 0, memory, HALF, at, count);
+                MemorySegment.copy(halves, 0, memory, HALF, offset, count);
             }
         }
     }

@@ -12,29 +12,29 @@ public final class ChunkPool implements AutoCloseable {
     private static final int ALIGNMENT = 64;
 
     private final ArrayDeque<Chunk> free = new ArrayDeque<>();
-    private int keptMax;
+    private int idleMax;
 
-    /** @param bytesKept the maximum total size of idle chunks */
-    public ChunkPool(long bytesKept) {
-        keptMax = (int) Math.min(Integer.MAX_VALUE, bytesKept / CHUNK_BYTES);
+    /** @param idleBytesMax the maximum total size of idle chunks */
+    public ChunkPool(long idleBytesMax) {
+        idleMax = (int) Math.min(Integer.MAX_VALUE, idleBytesMax / CHUNK_BYTES);
     }
 
     /** A chunk and the arena that frees it. */
     record Chunk(MemorySegment memory, Arena arena) {}
 
-    Chunk take() {
+    Chunk acquire() {
         synchronized (this) {
-            Chunk kept = free.poll();
-            if (kept != null) return kept;
+            Chunk idle = free.poll();
+            if (idle != null) return idle;
         }
         Arena arena = Arena.ofShared();
         return new Chunk(arena.allocate(CHUNK_BYTES, ALIGNMENT), arena);
     }
 
     /** Returns a chunk to the pool. No reference to it may remain in use. */
-    void give(Chunk chunk) {
+    void release(Chunk chunk) {
         synchronized (this) {
-            if (free.size() < keptMax) {
+            if (free.size() < idleMax) {
                 free.push(chunk);
                 return;
             }
@@ -45,7 +45,7 @@ public final class ChunkPool implements AutoCloseable {
     /** Frees all idle chunks. Chunks in use are freed when they are released. */
     @Override
     public synchronized void close() {
-        keptMax = 0;
+        idleMax = 0;
         free.forEach(chunk -> chunk.arena.close());
         free.clear();
     }

@@ -13,12 +13,12 @@ public final class Layers {
 
     private final SegmentSet segments;
     private final @Nullable Layer frozen;
-    private final @Nullable RecentTable active;
+    private final @Nullable Memtable active;
     private final @Nullable Overlay overlay;
-    private final AtomicInteger users = new AtomicInteger(1);
+    private final AtomicInteger refCount = new AtomicInteger(1);
 
     /** Takes ownership of the caller's reference to the reader. */
-    private Layers(SegmentSet segments, @Nullable Layer frozen, @Nullable RecentTable active, @Nullable Overlay overlay) {
+    private Layers(SegmentSet segments, @Nullable Layer frozen, @Nullable Memtable active, @Nullable Overlay overlay) {
         this.segments = segments;
         this.frozen = frozen;
         this.active = active;
@@ -33,26 +33,26 @@ public final class Layers {
     }
 
     /** Returns new layers with the given empty memtable as the active one. */
-    public Layers withActive(RecentTable active) {
+    public Layers withActive(Memtable active) {
         segments.reader().incRef();
         return new Layers(segments, frozen, active, new Overlay(segments, frozen == null ? 0 : frozen.rows().slots()));
     }
 
     /** Returns new layers in which the active memtable is frozen and {@code next} is active. */
-    public Layers frozen(RecentTable next) {
+    public Layers frozen(Memtable next) {
         if (frozen != null || active == null || overlay == null) throw new IllegalStateException("cannot freeze: a memtable is already frozen, or none is active");
         segments.reader().incRef();
-        var below = new Layer(active.snapshot(), overlay);
-        return new Layers(segments, below, next, new Overlay(segments, below.rows().slots()));
+        var frozenLayer = new Layer(active.snapshot(), overlay);
+        return new Layers(segments, frozenLayer, next, new Overlay(segments, frozenLayer.rows().slots()));
     }
 
     /**
      * Returns new layers in which the flushed segments replace the frozen memtable. Takes ownership of the caller's reference to the reader.
      *
-     * @param masks the active memtable's overlay on the new segments
+     * @param newOverlay the active memtable's overlay on the new segments
      */
-    public Layers folded(SegmentSet next, Overlay masks) {
-        return new Layers(next, null, active, active == null ? null : masks);
+    public Layers afterFlush(SegmentSet next, Overlay newOverlay) {
+        return new Layers(next, null, active, active == null ? null : newOverlay);
     }
 
     public SegmentSet segments() {
@@ -69,7 +69,7 @@ public final class Layers {
         return overlay;
     }
 
-    public @Nullable RecentTable active() {
+    public @Nullable Memtable active() {
         return active;
     }
 
@@ -78,15 +78,15 @@ public final class Layers {
     }
 
     boolean retain() {
-        for (int count = users.get(); count > 0; count = users.get()) {
-            if (users.compareAndSet(count, count + 1)) return true;
+        for (int count = refCount.get(); count > 0; count = refCount.get()) {
+            if (refCount.compareAndSet(count, count + 1)) return true;
         }
         return false;
     }
 
     /** Releases a reference held by the creator or by a reader. */
     public void release() throws IOException {
-        if (users.decrementAndGet() > 0) return;
+        if (refCount.decrementAndGet() > 0) return;
         if (frozen != null) frozen.rows().table().release();
         if (active != null) active.release();
         segments.reader().decRef();

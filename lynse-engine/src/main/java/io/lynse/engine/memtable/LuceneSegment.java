@@ -73,7 +73,7 @@ public final class LuceneSegment {
     }
 
     RowState state(int doc) {
-        if (!isStored(doc)) return RowState.GONE;
+        if (!isStored(doc)) return RowState.OBSOLETE;
         return isTombstoned(doc) ? RowState.TOMBSTONED : RowState.LIVE;
     }
 
@@ -92,12 +92,12 @@ public final class LuceneSegment {
     }
 
     private static @Nullable FixedBitSet tombstones(LeafReader reader) throws IOException {
-        NumericDocValues marks = reader.getNumericDocValues(RowDocument.DELETED);
-        if (marks == null) return null;
+        NumericDocValues tombstoneValues = reader.getNumericDocValues(RowDocument.DELETED);
+        if (tombstoneValues == null) return null;
         Bits stored = reader.getLiveDocs();
         var tombstones = new FixedBitSet(reader.maxDoc());
-        for (int doc = marks.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = marks.nextDoc()) {
-            if (marks.longValue() == 1 && (stored == null || stored.get(doc))) tombstones.set(doc);
+        for (int doc = tombstoneValues.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = tombstoneValues.nextDoc()) {
+            if (tombstoneValues.longValue() == 1 && (stored == null || stored.get(doc))) tombstones.set(doc);
         }
         return tombstones;
     }

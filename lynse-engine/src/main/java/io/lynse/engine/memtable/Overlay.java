@@ -23,27 +23,27 @@ public final class Overlay {
         frozen = new SparseInts(frozenSlots);
     }
 
-    public void overDoc(int segment, int doc, int slot) {
+    public void overrideDoc(int segment, int doc, int slot) {
         SparseInts slots = bySegment[segment];
         if (slots == null) slots = new SparseInts(segments.get(segment).size());
         slots.set(doc, slot);
         bySegment[segment] = slots;
     }
 
-    public void overFrozen(int frozenSlot, int slot) {
+    public void overrideFrozen(int frozenSlot, int slot) {
         frozen.set(frozenSlot, slot);
     }
 
-    int ofDoc(int segment, int doc) {
+    int slotForDoc(int segment, int doc) {
         SparseInts slots = bySegment[segment];
         return slots == null ? NONE : slots.get(doc);
     }
 
-    int ofFrozen(int frozenSlot) {
+    int slotForFrozen(int frozenSlot) {
         return frozen.get(frozenSlot);
     }
 
-    boolean touches(int segment) {
+    boolean hasOverrides(int segment) {
         return bySegment[segment] != null;
     }
 }

@@ -3,7 +3,7 @@ package io.lynse.engine.memtable;
 import java.io.IOException;
 import org.apache.lucene.util.BytesRef;
 
-/** Reads individual rows of one {@link Part}. Ascending order is fastest. Not thread-safe, and the view must stay retained during use. */
+/** Reads individual rows of one {@link ViewPart}. Ascending order is fastest. Not thread-safe, and the view must stay retained during use. */
 public interface PartRows {
 
     /** Returns the row's id as a {@link io.lynse.engine.row.RowKey}. The result is valid until the next call. */
@@ -29,5 +29,5 @@ public interface PartRows {
      *
      * @throws org.apache.lucene.index.CorruptIndexException if the row is corrupt
      */
-    float[] soundVector(int row) throws IOException;
+    float[] verifiedVector(int row) throws IOException;
 }

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** Finds rows in one view by id. The view must stay retained during use. Not thread-safe. */
 public final class RowFinder {
 
-    private final View view;
+    private final ReadView view;
     private final int frozenPart;
     private final RowLookup stored;
     private int part;
     private int row;
 
-    public RowFinder(View view) throws IOException {
+    public RowFinder(ReadView view) throws IOException {
         this.view = view;
         this.frozenPart = view.segments().size();
         this.stored = new RowLookup(view.layers().segments());
@@ -22,10 +22,10 @@ public final class RowFinder {
 
     /** Returns whether the view contains the row, with or without a tombstone. If so, {@link #part} and {@link #row} return its location. */
     public boolean find(RowId id) throws IOException {
-        if (!id.fitsRow()) return false;
+        if (!id.isStorable()) return false;
         Layer frozen = view.layers().frozen();
         // Search from newest to oldest. A tombstone-only version means that the row is in a lower layer.
-        if (found(view.active(), frozen == null ? frozenPart : frozenPart + 1, id) || found(frozen, frozenPart, id)) return true;
+        if (findIn(view.active(), frozen == null ? frozenPart : frozenPart + 1, id) || findIn(frozen, frozenPart, id)) return true;
         if (!stored.find(RowKey.of(id))) return false;
         part = stored.segment();
         row = stored.doc();
@@ -42,12 +42,12 @@ public final class RowFinder {
         return row;
     }
 
-    private boolean found(@Nullable Layer layer, int number, RowId id) {
-        int slot = layer == null ? RecentSnapshot.ABSENT : layer.rows().find(id);
-        if (layer == null || slot == RecentSnapshot.ABSENT) return false;
-        int version = layer.rows().current(slot);
-        if (layer.rows().leavesRow(version)) return false;
-        part = number;
+    private boolean findIn(@Nullable Layer layer, int partIndex, RowId id) {
+        int slot = layer == null ? MemtableSnapshot.ABSENT : layer.rows().find(id);
+        if (layer == null || slot == MemtableSnapshot.ABSENT) return false;
+        int version = layer.rows().currentVersion(slot);
+        if (layer.rows().isTombstoneOnly(version)) return false;
+        part = partIndex;
         row = layer.rows().vector(version);
         return true;
     }

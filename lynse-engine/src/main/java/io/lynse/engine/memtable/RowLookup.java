@@ -34,9 +34,9 @@ public final class RowLookup {
     /** Returns whether the row is stored, with or without a tombstone. If so, the other methods describe it. */
     public boolean find(BytesRef key) throws IOException {
         for (int i = terms.length - 1; i >= 0; i--) { // Newest segment first.
-            TermsEnum at = terms[i];
-            if (at == null || !at.seekExact(key)) continue;
-            PostingsEnum docs = at.postings(postings[i], PostingsEnum.NONE);
+            TermsEnum termsEnum = terms[i];
+            if (termsEnum == null || !termsEnum.seekExact(key)) continue;
+            PostingsEnum docs = termsEnum.postings(postings[i], PostingsEnum.NONE);
             postings[i] = docs;
             for (int found = docs.nextDoc(); found != DocIdSetIterator.NO_MORE_DOCS; found = docs.nextDoc()) {
                 if (segments.get(i).isStored(found)) {

@@ -5,5 +5,5 @@ enum RowState {
     LIVE,
     TOMBSTONED,
     /** Replaced by a newer version, or removed by compaction. */
-    GONE
+    OBSOLETE
 }

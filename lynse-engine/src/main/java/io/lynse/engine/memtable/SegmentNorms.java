@@ -11,14 +11,14 @@ public final class SegmentNorms {
     private float largest;
 
     /** Returns whether the norms have been computed. */
-    boolean known() {
+    boolean isComputed() {
         return norms != null;
     }
 
     /** Returns one norm per document. */
     synchronized float[] of(LuceneSegment segment) throws IOException {
-        float[] known = norms;
-        if (known != null) return known;
+        float[] cached = norms;
+        if (cached != null) return cached;
         FloatVectorValues values = segment.vectorValues();
         var computed = new float[segment.size()];
         for (int doc = 0; doc < computed.length; doc++) {

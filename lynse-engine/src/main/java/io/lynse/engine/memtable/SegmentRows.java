@@ -68,7 +68,7 @@ final class SegmentRows implements PartRows {
     }
 
     @Override
-    public float[] soundVector(int doc) throws IOException {
+    public float[] verifiedVector(int doc) throws IOException {
         float[] vector = vector(doc);
         BytesRef key = key(doc);
         fields = binary(fields, RowDocument.FIELDS, doc);
@@ -78,14 +78,14 @@ final class SegmentRows implements PartRows {
         return vector;
     }
 
-    private BinaryDocValues binary(@Nullable BinaryDocValues at, String field, int doc) throws IOException {
-        BinaryDocValues values = at == null || at.docID() > doc ? reader.getBinaryDocValues(field) : at;
+    private BinaryDocValues binary(@Nullable BinaryDocValues current, String field, int doc) throws IOException {
+        BinaryDocValues values = current == null || current.docID() > doc ? reader.getBinaryDocValues(field) : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
     }
 
-    private NumericDocValues numeric(@Nullable NumericDocValues at, String field, int doc) throws IOException {
-        NumericDocValues values = at == null || at.docID() > doc ? reader.getNumericDocValues(field) : at;
+    private NumericDocValues numeric(@Nullable NumericDocValues current, String field, int doc) throws IOException {
+        NumericDocValues values = current == null || current.docID() > doc ? reader.getNumericDocValues(field) : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
     }

@@ -67,18 +67,18 @@ public final class SegmentSet {
         }
     }
 
-    /** @param before the previous set, whose unchanged segments are reused */
-    private static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements, @Nullable SegmentSet before) throws IOException {
+    /** @param previous the previous set, whose unchanged segments are reused */
+    private static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements, @Nullable SegmentSet previous) throws IOException {
         var segments = new ArrayList<LuceneSegment>();
         var byReader = new HashMap<Object, LuceneSegment>();
         var normsByCore = new HashMap<Object, SegmentNorms>();
         for (LeafReaderContext leaf : reader.leaves()) {
             Object key = key(leaf.reader().getReaderCacheHelper());
             Object core = key(leaf.reader().getCoreCacheHelper());
-            LuceneSegment same = before == null ? null : before.byReader.get(key);
+            LuceneSegment same = previous == null ? null : previous.byReader.get(key);
             LuceneSegment segment = same != null
                     ? same
-                    : LuceneSegment.of(leaf.reader(), dimension, elements, before == null ? null : before.normsByCore.get(core));
+                    : LuceneSegment.of(leaf.reader(), dimension, elements, previous == null ? null : previous.normsByCore.get(core));
             segments.add(segment);
             byReader.put(key, segment);
             normsByCore.put(core, segment.norms());
@@ -92,8 +92,8 @@ public final class SegmentSet {
     }
 
     /** Precomputes the norms of new segments if searches have used the norms of the previous ones, so that no search has to wait. */
-    public void warm(SegmentSet before) throws IOException {
-        if (before.segments.stream().noneMatch(segment -> segment.norms().known())) return;
+    public void warm(SegmentSet previous) throws IOException {
+        if (previous.segments.stream().noneMatch(segment -> segment.norms().isComputed())) return;
         for (LuceneSegment segment : segments) segment.norms().of(segment);
     }
 

@@ -8,18 +8,18 @@ import org.apache.lucene.index.LeafReader;
 import org.jspecify.annotations.Nullable;
 
 /** One Lucene segment as seen by a view, with the replacements and tombstone changes of the memtables applied. Row numbers, document ids and vector ordinals are equal. */
-public final class SegmentView implements Part {
+public final class SegmentView implements ViewPart {
 
     private final LuceneSegment segment;
-    private final int number;
+    private final int segmentIndex;
     private final int dimension;
     private final @Nullable Layer frozen;
     private final @Nullable Layer active;
 
-    /** @param number the index of the segment in its set */
-    SegmentView(LuceneSegment segment, int number, int dimension, @Nullable Layer frozen, @Nullable Layer active) {
+    /** @param segmentIndex the index of the segment in its set */
+    SegmentView(LuceneSegment segment, int segmentIndex, int dimension, @Nullable Layer frozen, @Nullable Layer active) {
         this.segment = segment;
-        this.number = number;
+        this.segmentIndex = segmentIndex;
         this.dimension = dimension;
         this.frozen = frozen;
         this.active = active;
@@ -40,7 +40,7 @@ public final class SegmentView implements Part {
 
     @Override
     public boolean isStored(int doc) {
-        return state(doc) != RowState.GONE;
+        return state(doc) != RowState.OBSOLETE;
     }
 
     @Override
@@ -55,7 +55,7 @@ public final class SegmentView implements Part {
 
     @Override
     public boolean mayHoldTombstones() {
-        return segment.tombstoneCount() > 0 || touchedBy(frozen) || touchedBy(active);
+        return segment.tombstoneCount() > 0 || isOverriddenBy(frozen) || isOverriddenBy(active);
     }
 
     /** Returns whether every row is live. */
@@ -64,9 +64,9 @@ public final class SegmentView implements Part {
     }
 
     /** Returns an upper bound for the number of live rows. It is exact if no memtable overrides a row of this segment. */
-    public int liveAtMost() {
+    public int maxLiveRows() {
         int stored = reader().numDocs();
-        return touchedBy(frozen) || touchedBy(active) ? stored : stored - segment.tombstoneCount();
+        return isOverriddenBy(frozen) || isOverriddenBy(active) ? stored : stored - segment.tombstoneCount();
     }
 
     /** Returns the memory-mapped vectors of the segment. */
@@ -80,9 +80,9 @@ public final class SegmentView implements Part {
     }
 
     @Override
-    public @Nullable List<Piece> pieces() {
+    public @Nullable List<VectorBlock> vectorBlocks() {
         MappedVectors vectors = segment.vectors();
-        return vectors.memory() == null ? null : List.of(new Piece(vectors.memory(), 0, size()));
+        return vectors.memory() == null ? null : List.of(new VectorBlock(vectors.memory(), 0, size()));
     }
 
     @Override
@@ -102,18 +102,18 @@ public final class SegmentView implements Part {
 
     private RowState state(int doc) {
         RowState state = segment.state(doc);
-        if (state == RowState.GONE) return state;
-        int frozenSlot = frozen == null ? Overlay.NONE : frozen.overlay().ofDoc(number, doc);
+        if (state == RowState.OBSOLETE) return state;
+        int frozenSlot = frozen == null ? Overlay.NONE : frozen.overlay().slotForDoc(segmentIndex, doc);
         if (frozen != null && frozenSlot != Overlay.NONE) {
-            state = frozen.rows().below(frozenSlot, state);
-            if (state == RowState.GONE || active == null) return state;
+            state = frozen.rows().applyOverride(frozenSlot, state);
+            if (state == RowState.OBSOLETE || active == null) return state;
             // If the frozen memtable has a slot for the row, the active overlay refers to that slot.
-            return active.rows().below(active.overlay().ofFrozen(frozenSlot), state);
+            return active.rows().applyOverride(active.overlay().slotForFrozen(frozenSlot), state);
         }
-        return active == null ? state : active.rows().below(active.overlay().ofDoc(number, doc), state);
+        return active == null ? state : active.rows().applyOverride(active.overlay().slotForDoc(segmentIndex, doc), state);
     }
 
-    private boolean touchedBy(@Nullable Layer layer) {
-        return layer != null && layer.overlay().touches(number);
+    private boolean isOverriddenBy(@Nullable Layer layer) {
+        return layer != null && layer.overlay().hasOverrides(segmentIndex);
     }
 }

@@ -15,37 +15,37 @@ final class SlotMap {
 
     static final int ABSENT = -1;
 
-    private static final int SMALLEST = 1 << 6;
+    private static final int INITIAL_CAPACITY = 1 << 6;
 
     /** A hash table of keys and slot + 1, where 0 marks a free cell. It is never modified after a larger table replaces it. */
-    private record Ints(long[] keys, int[] slots) {
+    private record IntTable(long[] keys, int[] slots) {
 
-        Ints(int size) {
+        IntTable(int size) {
             this(new long[size], new int[size]);
         }
 
         int find(long id) {
             int mask = keys.length - 1;
-            int at = place(id) & mask;
-            for (int slot = slots[at]; slot != 0; slot = slots[at]) {
+            int cell = hash(id) & mask;
+            for (int slot = slots[cell]; slot != 0; slot = slots[cell]) {
                 // A concurrent insert may expose a slot before its key. That is harmless: the reader ignores the new slot, and no older id can be further along the probe sequence, because this cell was free.
-                if (keys[at] == id) return slot - 1;
-                at = at + 1 & mask;
+                if (keys[cell] == id) return slot - 1;
+                cell = cell + 1 & mask;
             }
             return ABSENT;
         }
 
         void insert(long id, int slotPlusOne) {
             int mask = keys.length - 1;
-            int at = place(id) & mask;
-            while (slots[at] != 0) at = at + 1 & mask;
-            keys[at] = id;
-            slots[at] = slotPlusOne;
+            int cell = hash(id) & mask;
+            while (slots[cell] != 0) cell = cell + 1 & mask;
+            keys[cell] = id;
+            slots[cell] = slotPlusOne;
         }
     }
 
     /** The read-only view that other threads use. */
-    record Reader(Ints ints, @Nullable Map<String, Integer> texts) {
+    record Reader(IntTable ints, @Nullable Map<String, Integer> texts) {
 
         int find(long id) {
             return ints.find(id);
@@ -64,7 +64,7 @@ final class SlotMap {
     }
 
     private int count;
-    private Reader reader = new Reader(new Ints(SMALLEST), null);
+    private Reader reader = new Reader(new IntTable(INITIAL_CAPACITY), null);
 
     Reader reader() {
         return reader;
@@ -88,15 +88,15 @@ final class SlotMap {
     }
 
     private void grow() {
-        Ints old = reader.ints;
-        var grown = new Ints(old.keys.length * 2);
+        IntTable old = reader.ints;
+        var grown = new IntTable(old.keys.length * 2);
         for (int i = 0; i < old.keys.length; i++) {
             if (old.slots[i] != 0) grown.insert(old.keys[i], old.slots[i]);
         }
         reader = new Reader(grown, reader.texts);
     }
 
-    private static int place(long id) {
+    private static int hash(long id) {
         long mixed = id * 0x9E37_79B9_7F4A_7C15L;
         return (int) (mixed >>> 32);
     }

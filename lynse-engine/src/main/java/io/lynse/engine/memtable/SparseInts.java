@@ -6,22 +6,22 @@ final class SparseInts {
     static final int NONE = -1;
 
     private static final int SHIFT = 6;
-    private static final int PIECE = 1 << SHIFT;
+    private static final int PAGE_SIZE = 1 << SHIFT;
 
-    private final int[][] pieces; // Stores value + 1, with 0 for none. A new page is therefore valid even if a reader sees it early.
+    private final int[][] pages; // Stores value + 1, with 0 for none. A new page is therefore valid even if a reader sees it early.
 
     SparseInts(int size) {
-        pieces = new int[(size + PIECE - 1) >>> SHIFT][];
+        pages = new int[(size + PAGE_SIZE - 1) >>> SHIFT][];
     }
 
-    void set(int at, int number) {
-        int[] piece = pieces[at >>> SHIFT];
-        if (piece == null) pieces[at >>> SHIFT] = piece = new int[PIECE];
-        piece[at & PIECE - 1] = number + 1;
+    void set(int index, int value) {
+        int[] page = pages[index >>> SHIFT];
+        if (page == null) pages[index >>> SHIFT] = page = new int[PAGE_SIZE];
+        page[index & PAGE_SIZE - 1] = value + 1;
     }
 
-    int get(int at) {
-        int[] piece = pieces[at >>> SHIFT];
-        return piece == null ? NONE : piece[at & PIECE - 1] - 1;
+    int get(int index) {
+        int[] page = pages[index >>> SHIFT];
+        return page == null ? NONE : page[index & PAGE_SIZE - 1] - 1;
     }
 }

@@ -20,7 +20,7 @@ final class VectorChunks {
     private final ElementType elements;
     private final float[] converted;
     private final int rowsPerChunk;
-    private final List<ChunkPool.Chunk> taken = new ArrayList<>();
+    private final List<ChunkPool.Chunk> pooled = new ArrayList<>();
     private MemorySegment[] chunks = {};
     private int rows;
 
@@ -75,8 +75,8 @@ final class VectorChunks {
 
     /** Returns the chunks to the pool. No reader may still be using them. */
     void free() {
-        taken.forEach(pool::give);
-        taken.clear();
+        pooled.forEach(pool::release);
+        pooled.clear();
         chunks = new MemorySegment[0];
     }
 
@@ -84,22 +84,22 @@ final class VectorChunks {
         int chunk = rows / rowsPerChunk;
         if (chunk == chunks.length) {
             chunks = Arrays.copyOf(chunks, chunk + 1);
-            chunks[chunk] = chunk > 0 ? fromPool() : roomFor(FIRST_ROWS);
+            chunks[chunk] = chunk > 0 ? fromPool() : allocateFor(FIRST_ROWS);
         } else if (chunk == 0 && rows * rowBytes + rowBytes > chunks[0].byteSize()) {
-            MemorySegment larger = roomFor((long) rows * GROWTH);
+            MemorySegment larger = allocateFor((long) rows * GROWTH);
             MemorySegment.copy(chunks[0], 0, larger, 0, rows * rowBytes);
             chunks = new MemorySegment[] {larger};
         }
         return chunks[chunk];
     }
 
-    private MemorySegment roomFor(long wanted) {
-        return wanted < rowsPerChunk ? ChunkPool.allocate(wanted * rowBytes) : fromPool();
+    private MemorySegment allocateFor(long rowCount) {
+        return rowCount < rowsPerChunk ? ChunkPool.allocate(rowCount * rowBytes) : fromPool();
     }
 
     private MemorySegment fromPool() {
-        ChunkPool.Chunk chunk = pool.take();
-        taken.add(chunk);
+        ChunkPool.Chunk chunk = pool.acquire();
+        pooled.add(chunk);
         return chunk.memory();
     }
 }

@@ -1,10 +1,10 @@
 package io.lynse.engine.read;
 
-import io.lynse.engine.filter.Scope;
-import io.lynse.engine.memtable.Part;
+import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.RowFinder;
-import io.lynse.engine.memtable.View;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -32,21 +32,21 @@ public final class RowReader {
     /** The approximate heap size of one selected row: its id, its stamp and its list entries. */
     private static final long ROW_BYTES = 192;
 
-    private final Scope scope;
-    private final View view;
-    private final List<Part> parts;
+    private final FilteredRows filteredRows;
+    private final ReadView view;
+    private final List<ViewPart> parts;
     private final PartRows[] rows;
 
-    public RowReader(View view) {
-        this(Scope.all(view));
+    public RowReader(ReadView view) {
+        this(FilteredRows.all(view));
     }
 
-    /** @param scope the rows that {@link RowSelection.Where} selects */
-    public RowReader(Scope scope) {
-        this.scope = scope;
-        this.view = scope.view();
+    /** @param filteredRows the rows that {@link RowSelection.Where} selects */
+    public RowReader(FilteredRows filteredRows) {
+        this.filteredRows = filteredRows;
+        this.view = filteredRows.view();
         this.parts = view.parts();
-        this.rows = parts.stream().map(Part::rows).toArray(PartRows[]::new);
+        this.rows = parts.stream().map(ViewPart::rows).toArray(PartRows[]::new);
     }
 
     /**
@@ -56,21 +56,21 @@ public final class RowReader {
      * @throws LynseException PayloadTooLarge or Overloaded if the rows do not fit
      */
     public Rows read(RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory) throws IOException {
-        memory.countHeap(ROW_BYTES * atMost(selection));
+        memory.countHeap(ROW_BYTES * maxRows(selection));
         return rows(select(selection), withVectors, withFields, memory);
     }
 
-    private long atMost(RowSelection selection) {
+    private long maxRows(RowSelection selection) {
         return switch (selection) {
             case RowSelection.ById(Ids ids) -> ids.size();
             case RowSelection.Head(int n) -> Math.min(n, view.counts().rows());
             case RowSelection.Tail(int n) -> Math.min(n, view.counts().rows());
             case RowSelection.Deleted() -> view.counts().tombstones();
-            case RowSelection.Where(_) -> scope.size();
+            case RowSelection.Where(_) -> filteredRows.size();
         };
     }
 
-    public boolean has(RowId id) throws IOException {
+    public boolean contains(RowId id) throws IOException {
         return new RowFinder(view).find(id);
     }
 
@@ -78,7 +78,7 @@ public final class RowReader {
     public List<String> fieldNames() throws IOException {
         var names = new TreeSet<String>();
         for (int p = 0; p < rows.length; p++) {
-            Part part = parts.get(p);
+            ViewPart part = parts.get(p);
             for (int row = 0; row < part.size(); row++) {
                 if (part.isStored(row)) names.addAll(Fields.trusted(rows[p].fields(row)).toMap().keySet());
             }
@@ -88,50 +88,50 @@ public final class RowReader {
 
     private List<StoredRow> select(RowSelection selection) throws IOException {
         return switch (selection) {
-            case RowSelection.ById(Ids ids) -> byId(ids);
-            case RowSelection.Head(int n) -> inOrder(StampOrder.first(n), false);
-            case RowSelection.Tail(int n) -> inOrder(StampOrder.last(n), false);
-            case RowSelection.Deleted() -> inOrder(StampOrder.first(Integer.MAX_VALUE), true);
-            case RowSelection.Where(_) -> selected();
+            case RowSelection.ById(Ids ids) -> selectById(ids);
+            case RowSelection.Head(int n) -> selectInStampOrder(StampOrder.first(n), false);
+            case RowSelection.Tail(int n) -> selectInStampOrder(StampOrder.last(n), false);
+            case RowSelection.Deleted() -> selectInStampOrder(StampOrder.first(Integer.MAX_VALUE), true);
+            case RowSelection.Where(_) -> selectFiltered();
         };
     }
 
-    private List<StoredRow> byId(Ids ids) throws IOException {
+    private List<StoredRow> selectById(Ids ids) throws IOException {
         var finder = new RowFinder(view);
         var found = new ArrayList<StoredRow>(ids.size());
         for (int row = 0; row < ids.size(); row++) {
             RowId id = ids.get(row);
-            if (finder.find(id)) found.add(found(finder.part(), finder.row(), id));
+            if (finder.find(id)) found.add(storedRow(finder.part(), finder.row(), id));
         }
         return found;
     }
 
-    private List<StoredRow> inOrder(StampOrder order, boolean onlyTombstoned) throws IOException {
+    private List<StoredRow> selectInStampOrder(StampOrder order, boolean onlyTombstoned) throws IOException {
         for (int p = 0; p < rows.length; p++) {
-            Part part = parts.get(p);
+            ViewPart part = parts.get(p);
             if (onlyTombstoned && !part.mayHoldTombstones()) continue;
             for (int row = 0; row < part.size(); row++) {
                 if (!part.isStored(row) || onlyTombstoned && !part.isTombstoned(row)) continue;
                 long clock = rows[p].clock(row);
-                if (order.admits(clock)) order.offer(found(p, row, RowKey.id(rows[p].key(row))));
+                if (order.admits(clock)) order.offer(storedRow(p, row, RowKey.id(rows[p].key(row))));
             }
         }
         return order.ascending();
     }
 
-    private List<StoredRow> selected() throws IOException {
+    private List<StoredRow> selectFiltered() throws IOException {
         var found = new ArrayList<StoredRow>();
         for (int p = 0; p < rows.length; p++) {
-            var selected = new BitSetIterator(Objects.requireNonNull(scope.selected(p), "no filter"), 0);
+            var selected = new BitSetIterator(Objects.requireNonNull(filteredRows.selected(p), "no filter"), 0);
             for (int row = selected.nextDoc(); row != DocIdSetIterator.NO_MORE_DOCS; row = selected.nextDoc()) {
-                if (parts.get(p).isStored(row)) found.add(found(p, row, RowKey.id(rows[p].key(row))));
+                if (parts.get(p).isStored(row)) found.add(storedRow(p, row, RowKey.id(rows[p].key(row))));
             }
         }
         found.sort(StoredRow.ORDER);
         return found;
     }
 
-    private StoredRow found(int part, int row, RowId id) throws IOException {
+    private StoredRow storedRow(int part, int row, RowId id) throws IOException {
         return new StoredRow(id, new OrderStamp(rows[part].clock(row), rows[part].place(row)), part, row);
     }
 
@@ -143,7 +143,7 @@ public final class RowReader {
         for (StoredRow row : chosen) {
             PartRows part = rows[row.part()];
             if (withVectors) {
-                vectors.asFloatBuffer().put(part.soundVector(row.row()));
+                vectors.asFloatBuffer().put(part.verifiedVector(row.row()));
                 vectors.position(vectors.position() + dimension * Float.BYTES);
             }
             if (withFields) fields.add(Fields.trusted(part.fields(row.row())));

@@ -44,10 +44,10 @@ public final class RowHash {
 
     private static long bytes(BytesRef bytes) {
         long hash = bytes.length;
-        int at = bytes.offset;
+        int offset = bytes.offset;
         int end = bytes.offset + bytes.length;
-        for (; at + Long.BYTES <= end; at += Long.BYTES) hash = mix(hash, (long) LONGS.get(bytes.bytes, at));
-        for (; at < end; at++) hash = mix(hash, bytes.bytes[at]);
+        for (; offset + Long.BYTES <= end; offset += Long.BYTES) hash = mix(hash, (long) LONGS.get(bytes.bytes, offset));
+        for (; offset < end; offset++) hash = mix(hash, bytes.bytes[offset]);
         return hash;
     }
 

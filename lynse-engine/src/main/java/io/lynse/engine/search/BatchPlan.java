@@ -26,7 +26,7 @@ public record BatchPlan(int queries, long hits) {
     }
 
     /** Returns the size of all results, excluding fields. */
-    public long answerBytes() {
+    public long resultBytes() {
         return queries * (QUERY_BYTES + hits * HIT_BYTES);
     }
 

@@ -40,7 +40,7 @@ public final class ComputePool implements AutoCloseable {
      * @return the results, in task order
      * @throws LynseException Overloaded if the queue is full. No result is returned in that case.
      */
-    public <T> List<T> all(List<Callable<T>> tasks) {
+    public <T> List<T> invokeAll(List<Callable<T>> tasks) {
         var running = new ArrayList<Future<T>>(tasks.size());
         try {
             for (Callable<T> task : tasks) {
@@ -51,13 +51,13 @@ public final class ComputePool implements AutoCloseable {
             var results = new ArrayList<T>(tasks.size());
             for (Future<T> future : running) results.add(future.get());
             return results;
-        } catch (RejectedExecutionException full) {
-            throw refused(full);
+        } catch (RejectedExecutionException rejected) {
+            throw rejection(rejected);
         } catch (ExecutionException failed) {
-            throw rethrown(failed);
-        } catch (InterruptedException stopped) {
+            throw unwrap(failed);
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.Unavailable("the read was interrupted", RETRY_AFTER), stopped);
+            throw new LynseException(new LynseError.Unavailable("the read was interrupted", RETRY_AFTER), interrupted);
         } finally {
             // This does not affect finished tasks. A running task may outlive the caller's wait, so it retains its own view.
             for (Future<T> future : running) future.cancel(false);
@@ -70,16 +70,16 @@ public final class ComputePool implements AutoCloseable {
         threads.shutdown();
     }
 
-    private LynseException refused(RejectedExecutionException full) {
+    private LynseException rejection(RejectedExecutionException rejected) {
         return new LynseException(threads.isShutdown()
                 ? new LynseError.Unavailable("the node is stopping", RETRY_AFTER)
-                : new LynseError.Overloaded("too many reads are waiting", RETRY_AFTER), full);
+                : new LynseError.Overloaded("too many reads are waiting", RETRY_AFTER), rejected);
     }
 
-    private static RuntimeException rethrown(ExecutionException failed) {
+    private static RuntimeException unwrap(ExecutionException failed) {
         return switch (failed.getCause()) {
-            case RuntimeException known -> known;
-            case IOException files -> new UncheckedIOException("read failed: " + files.getMessage(), files);
+            case RuntimeException unchecked -> unchecked;
+            case IOException ioFailure -> new UncheckedIOException("read failed: " + ioFailure.getMessage(), ioFailure);
             case null, default -> new IllegalStateException("read failed: " + failed.getCause(), failed.getCause());
         };
     }

@@ -1,6 +1,6 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.filter.Scope;
+import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.Distances;
 import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.FlatScanner;
@@ -9,7 +9,7 @@ import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.ScanOptions;
 import io.lynse.engine.index.kernels.ScoreFloor;
 import io.lynse.engine.index.kernels.SegmentVectors;
-import io.lynse.engine.memtable.Part;
+import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentNorms;
 import io.lynse.engine.memtable.SegmentView;
@@ -44,12 +44,12 @@ final class ExactSearch {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private final ScanKernels kernels;
-    private final SegmentCopies copies;
-    private final FlatScanner flat = FlatScanner.onOneThread();
+    private final QuantizedVectorCache quantizedCache;
+    private final FlatScanner flat = FlatScanner.singleThreaded();
 
-    ExactSearch(ScanKernels kernels, SegmentCopies copies) {
+    ExactSearch(ScanKernels kernels, QuantizedVectorCache quantizedCache) {
         this.kernels = kernels;
-        this.copies = copies;
+        this.quantizedCache = quantizedCache;
     }
 
     /**
@@ -60,30 +60,30 @@ final class ExactSearch {
      * @param beam the number of candidates to take from each segment's graph, or 0 to scan all rows
      * @return the results of each query in order, best first
      */
-    List<List<TopRows.Found>> run(Scope scope, Metric metric, float[][] queries, int k, int beam, OptionalDouble threshold) throws IOException {
+    List<List<TopRows.Hit>> run(FilteredRows filteredRows, Metric metric, float[][] queries, int k, int beam, OptionalDouble threshold) throws IOException {
         var scans = new QueryScan[queries.length];
         for (int q = 0; q < scans.length; q++) scans[q] = new QueryScan(metric, queries[q], new TopRows(metric, k, threshold));
-        for (SearchedPart part : SearchedPart.of(scope)) {
+        for (SearchedPart part : SearchedPart.of(filteredRows)) {
             if (part.size() == 0) continue;
-            QueryScan[] left = beam > 0 && part.isWalked(beam) && part.part() instanceof SegmentView segment && GraphSearch.serves(segment.reader(), metric)
-                    ? walk(segment, part, metric, scans, k, beam)
+            QueryScan[] toScan = beam > 0 && part.prefersGraph(beam) && part.part() instanceof SegmentView segment && GraphSearch.hasGraph(segment.reader(), metric)
+                    ? searchGraph(segment, part, metric, scans, k, beam)
                     : scans;
-            if (left.length > 0) scan(part, metric, left, k);
+            if (toScan.length > 0) scan(part, metric, toScan, k);
         }
         return Arrays.stream(scans).map(scan -> scan.top.bestFirst()).toList();
     }
 
     /** Searches the segment's graph and returns the queries that must fall back to a scan. */
-    private static QueryScan[] walk(
+    private static QueryScan[] searchGraph(
             SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k, int beam)
             throws IOException {
-        var left = new ArrayList<QueryScan>();
+        var toScan = new ArrayList<QueryScan>();
         PartRows rows = segment.rows();
-        Bits found = part.bits();
+        Bits accepted = part.bits();
         for (QueryScan scan : scans) {
-            int[] candidates = GraphSearch.candidates(segment.reader(), scan.query, beam, k, found, part.size());
+            int[] candidates = GraphSearch.candidates(segment.reader(), scan.query, beam, k, accepted, part.size());
             if (candidates == null) {
-                left.add(scan);
+                toScan.add(scan);
                 continue;
             }
             for (int doc : candidates) {
@@ -94,59 +94,59 @@ final class ExactSearch {
             for (int doc : candidates) {
                 IntStream duplicates = GraphSearch.duplicatesOf(segment.reader(), doc);
                 if (duplicates == null || !scan.isCompetitive(rows.vector(doc), tolerance)) continue;
-                for (PrimitiveIterator.OfInt each = duplicates.iterator(); each.hasNext(); ) {
-                    int duplicate = each.nextInt();
+                for (PrimitiveIterator.OfInt iterator = duplicates.iterator(); iterator.hasNext(); ) {
+                    int duplicate = iterator.nextInt();
                     if (part.accepts(duplicate)) scan.score(part, rows, duplicate);
                 }
             }
         }
-        return left.toArray(QueryScan[]::new);
+        return toScan.toArray(QueryScan[]::new);
     }
 
     private void scan(SearchedPart part, Metric metric, QueryScan[] scans, int k) throws IOException {
         if (part.isSparse() || !ScanOptions.supports(metric)) {
-            compute(part, scans);
+            scoreEachRow(part, scans);
             return;
         }
-        SegmentVectors copied = part.part() instanceof SegmentView segment ? copies.find(segment) : null;
-        if (copied != null) scanCopy(copied, (SegmentView) part.part(), part, metric, scans, k);
+        SegmentVectors quantized = part.part() instanceof SegmentView segment ? quantizedCache.find(segment) : null;
+        if (quantized != null) scanQuantized(quantized, (SegmentView) part.part(), part, metric, scans, k);
         else scanBlocks(part, metric, scans);
     }
 
-    private void scanCopy(SegmentVectors copied, SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k)
+    private void scanQuantized(SegmentVectors quantized, SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k)
             throws IOException {
         // All queries share one pass, so use the loosest of their thresholds.
-        float bar = scans[0].top.bar();
-        for (QueryScan scan : scans) bar = metric.compareScores(scan.top.bar(), bar) > 0 ? scan.top.bar() : bar;
-        var options = new ScanOptions(metric, k, part, new ScoreFloor(bar), new KeyOrder(segment));
-        var found = flat.searchAll(copied, Arrays.stream(scans).map(scan -> scan.query).toList(), options);
+        float worstScore = scans[0].top.worstAcceptableScore();
+        for (QueryScan scan : scans) worstScore = metric.compareScores(scan.top.worstAcceptableScore(), worstScore) > 0 ? scan.top.worstAcceptableScore() : worstScore;
+        var options = new ScanOptions(metric, k, part, new ScoreFloor(worstScore), new KeyOrder(segment));
+        var found = flat.searchAll(quantized, Arrays.stream(scans).map(scan -> scan.query).toList(), options);
         PartRows rows = segment.rows();
-        for (int q = 0; q < scans.length; q++) scans[q].takeIn(part, rows, found.get(q).rows(), found.get(q).scores());
+        for (int q = 0; q < scans.length; q++) scans[q].offerAll(part, rows, found.get(q).rows(), found.get(q).scores());
     }
 
     private void scanBlocks(SearchedPart part, Metric metric, QueryScan[] scans) throws IOException {
-        List<Part.Piece> pieces = part.part().pieces();
+        List<ViewPart.VectorBlock> blocks = part.part().vectorBlocks();
         float[][] queries = Arrays.stream(scans).map(scan -> scan.query).toArray(float[][]::new);
-        if (pieces != null) {
+        if (blocks != null) {
             var scan = new BlockScan(part, metric, part.part().elements(), queries, scans);
-            for (Part.Piece piece : pieces) scan.run(piece.memory(), piece.from(), piece.rows());
+            for (ViewPart.VectorBlock block : blocks) scan.run(block.memory(), block.from(), block.rows());
             return;
         }
         var scan = new BlockScan(part, metric, ElementType.FLOAT32, queries, scans);
         int dimension = queries[0].length;
         // Kernels must only ever see off-heap memory. A single heap array would make their compiled code several times slower for all callers.
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment copied = arena.allocate((long) scan.blockRows * dimension * Float.BYTES, Float.BYTES);
+            MemorySegment buffer = arena.allocate((long) scan.blockRows * dimension * Float.BYTES, Float.BYTES);
             int size = part.part().size();
             for (int from = 0; from < size; from += scan.blockRows) {
                 int count = Math.min(scan.blockRows, size - from);
-                for (int r = 0; r < count; r++) MemorySegment.copy(scan.rows.vector(from + r), 0, copied, FLOAT, (long) r * dimension * Float.BYTES, dimension);
-                scan.run(copied, from, count);
+                for (int r = 0; r < count; r++) MemorySegment.copy(scan.rows.vector(from + r), 0, buffer, FLOAT, (long) r * dimension * Float.BYTES, dimension);
+                scan.run(buffer, from, count);
             }
         }
     }
 
-    private static void compute(SearchedPart part, QueryScan[] scans) throws IOException {
+    private static void scoreEachRow(SearchedPart part, QueryScan[] scans) throws IOException {
         PartRows rows = part.part().rows();
         for (int row = part.next(0); row >= 0; row = part.next(row + 1)) {
             for (QueryScan scan : scans) scan.score(part, rows, row);
@@ -170,7 +170,7 @@ final class ExactSearch {
 
         /** @param elements the storage type of the rows to scan */
         BlockScan(SearchedPart part, Metric metric, ElementType elements, float[][] queries, QueryScan[] scans) throws IOException {
-            kernel = kernels.over(elements);
+            kernel = kernels.newKernel(elements);
             this.part = part;
             this.metric = metric;
             this.queries = queries;
@@ -187,9 +187,9 @@ final class ExactSearch {
         void run(MemorySegment memory, int first, int count) throws IOException {
             for (int done = 0; done < count; done += blockRows) {
                 int block = Math.min(blockRows, count - done);
-                long at = (long) done * rowBytes;
-                if (metric == Metric.L2) kernel.squaredDistances(memory, at, block, queries, out);
-                else kernel.innerProducts(memory, at, block, queries, out);
+                long offset = (long) done * rowBytes;
+                if (metric == Metric.L2) kernel.squaredDistances(memory, offset, block, queries, out);
+                else kernel.innerProducts(memory, offset, block, queries, out);
                 for (int q = 0; q < scans.length; q++) {
                     switch (metric) {
                         case IP -> scans[q].innerProducts(part, rows, first + done, block, out[q], largestNorm);
@@ -222,57 +222,57 @@ final class ExactSearch {
         void innerProducts(SearchedPart part, PartRows rows, int from, int count, float[] results, double largest)
                 throws IOException {
             double slack = error * norm * largest + Float.MIN_NORMAL;
-            float cut = innerProductCut(slack);
+            float cutoff = innerProductCutoff(slack);
             for (int r = 0; r < count; r++) {
-                if (isBelow(results[r], cut) || !part.accepts(from + r)) continue;
-                if (score(part, rows, from + r)) cut = innerProductCut(slack);
+                if (isBelow(results[r], cutoff) || !part.accepts(from + r)) continue;
+                if (score(part, rows, from + r)) cutoff = innerProductCutoff(slack);
             }
         }
 
-        private float innerProductCut(double slack) {
-            double bar = top.bar();
-            return Math.nextDown((float) (bar - slack - Math.abs(bar) * 0x1p-23));
+        private float innerProductCutoff(double slack) {
+            double worstScore = top.worstAcceptableScore();
+            return Math.nextDown((float) (worstScore - slack - Math.abs(worstScore) * 0x1p-23));
         }
 
         void squaredDistances(SearchedPart part, PartRows rows, int from, int count, float[] results) throws IOException {
-            float cut = squaredDistanceCut();
+            float cutoff = squaredDistanceCutoff();
             for (int r = 0; r < count; r++) {
-                if (results[r] > cut || !part.accepts(from + r)) continue;
-                if (score(part, rows, from + r)) cut = squaredDistanceCut();
+                if (results[r] > cutoff || !part.accepts(from + r)) continue;
+                if (score(part, rows, from + r)) cutoff = squaredDistanceCutoff();
             }
         }
 
-        private float squaredDistanceCut() {
-            return Math.nextUp((float) (top.bar() * (1 + 2 * error) + query.length * (double) Float.MIN_NORMAL));
+        private float squaredDistanceCutoff() {
+            return Math.nextUp((float) (top.worstAcceptableScore() * (1 + 2 * error) + query.length * (double) Float.MIN_NORMAL));
         }
 
         void cosines(SearchedPart part, PartRows rows, int from, int count, float[] results, float[] norms)
                 throws IOException {
-            double cut = cosineCut();
+            double cutoff = cosineCutoff();
             for (int r = 0; r < count; r++) {
-                if (isBelow(results[r], cut * norms[from + r] - Float.MIN_NORMAL) || !part.accepts(from + r)) continue;
-                if (score(part, rows, from + r)) cut = cosineCut();
+                if (isBelow(results[r], cutoff * norms[from + r] - Float.MIN_NORMAL) || !part.accepts(from + r)) continue;
+                if (score(part, rows, from + r)) cutoff = cosineCutoff();
             }
         }
 
         /** Returns the smallest inner product, per unit of row norm, that is worth rescoring. */
-        private double cosineCut() {
-            return (1 - top.bar() - 2 * error - 0x1p-20) * norm;
+        private double cosineCutoff() {
+            return (1 - top.worstAcceptableScore() - 2 * error - 0x1p-20) * norm;
         }
 
         /** Returns whether a result is safely below the cutoff. Overflow proves nothing: a partial sum can be NaN or infinite although the exact sum is finite, and the cutoff can overflow too. */
-        private static boolean isBelow(float result, double cut) {
-            return result < cut && result != Float.NEGATIVE_INFINITY && cut != Double.POSITIVE_INFINITY;
+        private static boolean isBelow(float result, double cutoff) {
+            return result < cutoff && result != Float.NEGATIVE_INFINITY && cutoff != Double.POSITIVE_INFINITY;
         }
 
         /** Offers rows with their exact scores, in any order. */
-        void takeIn(SearchedPart part, PartRows rows, int[] found, float[] scores) throws IOException {
+        void offerAll(SearchedPart part, PartRows rows, int[] found, float[] scores) throws IOException {
             // Sort by row number, because keys are read fastest in that order.
-            long[] places = IntStream.range(0, found.length).mapToLong(i -> (long) found[i] << 32 | i).sorted().toArray();
-            for (long place : places) {
-                int row = (int) (place >>> 32);
-                float score = scores[(int) place];
-                if (top.admits(score)) top.offer(new TopRows.Found(score, part.number(), row, BytesRef.deepCopyOf(rows.key(row))));
+            long[] rowsAndIndexes = IntStream.range(0, found.length).mapToLong(i -> (long) found[i] << 32 | i).sorted().toArray();
+            for (long packed : rowsAndIndexes) {
+                int row = (int) (packed >>> 32);
+                float score = scores[(int) packed];
+                if (top.admits(score)) top.offer(new TopRows.Hit(score, part.partIndex(), row, BytesRef.deepCopyOf(rows.key(row))));
             }
         }
 
@@ -286,7 +286,7 @@ final class ExactSearch {
         boolean score(SearchedPart part, PartRows rows, int row) throws IOException {
             float score = (float) distance.between(query, rows.vector(row));
             if (!top.admits(score)) return false;
-            top.offer(new TopRows.Found(score, part.number(), row, BytesRef.deepCopyOf(rows.key(row))));
+            top.offer(new TopRows.Hit(score, part.partIndex(), row, BytesRef.deepCopyOf(rows.key(row))));
             return true;
         }
     }

@@ -37,9 +37,9 @@ final class KeyOrder implements TieOrder {
             rows = segment.rows();
         }
 
-        BytesRef key(int wanted) throws IOException {
-            if (wanted != doc) key = rows.key(wanted); // Valid until the next call on this side.
-            doc = wanted;
+        BytesRef key(int row) throws IOException {
+            if (row != doc) key = rows.key(row); // Valid until the next call on this side.
+            doc = row;
             return key;
         }
     }

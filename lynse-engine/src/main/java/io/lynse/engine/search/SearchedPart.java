@@ -1,9 +1,9 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.filter.Scope;
+import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.AcceptRows;
-import io.lynse.engine.memtable.Part;
+import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.memtable.SegmentView;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One part of a view, with the rows that a search may return: the live rows that match the filter.
  *
- * @param number the index of the part in the view
+ * @param partIndex the index of the part in the view
  * @param selected the rows that match the filter, or null if there is no filter
  * @param size an upper bound for the number of rows that may be returned
  */
-record SearchedPart(Part part, int number, @Nullable FixedBitSet selected, int size) implements AcceptRows {
+record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected, int size) implements AcceptRows {
 
     /** Scoring one row individually takes as long as scanning this many. */
     private static final int ROWS_PER_SCORE = 10;
@@ -27,14 +27,14 @@ record SearchedPart(Part part, int number, @Nullable FixedBitSet selected, int s
     /** Visiting one graph node takes as long as scanning this many rows. */
     private static final int ROWS_PER_VISIT = 15;
 
-    static List<SearchedPart> of(Scope scope) {
-        List<Part> parts = scope.view().parts();
-        return IntStream.range(0, parts.size()).mapToObj(number -> of(parts.get(number), number, scope.selected(number))).toList();
+    static List<SearchedPart> of(FilteredRows filteredRows) {
+        List<ViewPart> parts = filteredRows.view().parts();
+        return IntStream.range(0, parts.size()).mapToObj(partIndex -> of(parts.get(partIndex), partIndex, filteredRows.selected(partIndex))).toList();
     }
 
-    private static SearchedPart of(Part part, int number, @Nullable FixedBitSet selected) {
-        int live = part instanceof SegmentView segment ? segment.liveAtMost() : part.size();
-        return new SearchedPart(part, number, selected, selected == null ? live : Math.min(live, selected.cardinality()));
+    private static SearchedPart of(ViewPart part, int partIndex, @Nullable FixedBitSet selected) {
+        int live = part instanceof SegmentView segment ? segment.maxLiveRows() : part.size();
+        return new SearchedPart(part, partIndex, selected, selected == null ? live : Math.min(live, selected.cardinality()));
     }
 
     @Override
@@ -58,8 +58,8 @@ record SearchedPart(Part part, int number, @Nullable FixedBitSet selected, int s
     }
 
     /** Returns whether a graph search is faster than a scan. The more selective the filter, the more nodes a graph search must visit. */
-    boolean isWalked(int beam) {
-        return selected == null || size > GraphSearch.visits(beam) * ROWS_PER_VISIT;
+    boolean prefersGraph(int beam) {
+        return selected == null || size > GraphSearch.expectedVisits(beam) * ROWS_PER_VISIT;
     }
 
     /** Returns the accepted rows for a graph search, or null if all rows are accepted. */

@@ -15,25 +15,25 @@ final class TopRows {
      * @param row the row number within the part
      * @param key the encoded row id
      */
-    record Found(float score, int part, int row, BytesRef key) {}
+    record Hit(float score, int part, int row, BytesRef key) {}
 
     private final Metric metric;
     private final int k;
     private final OptionalDouble threshold;
-    private final Comparator<Found> bestFirst;
-    private final PriorityQueue<Found> worstFirst;
+    private final Comparator<Hit> bestFirst;
+    private final PriorityQueue<Hit> worstFirst;
 
     /** @param threshold the worst acceptable score. It is compared as float32, so that a client that passes back a returned score finds that row. */
     TopRows(Metric metric, int k, OptionalDouble threshold) {
         this.metric = metric;
         this.k = k;
         this.threshold = threshold;
-        this.bestFirst = ((Comparator<Found>) (a, b) -> metric.compareScores(a.score, b.score)).thenComparing(Found::key);
+        this.bestFirst = ((Comparator<Hit>) (a, b) -> metric.compareScores(a.score, b.score)).thenComparing(Hit::key);
         this.worstFirst = new PriorityQueue<>(bestFirst.reversed());
     }
 
     /** Returns the worst score that can still enter the result, or the worst possible infinity if any score can. */
-    float bar() {
+    float worstAcceptableScore() {
         if (worstFirst.size() == k) {
             float worst = worstFirst.element().score;
             if (!Float.isNaN(worst)) return worst;
@@ -50,7 +50,7 @@ final class TopRows {
     }
 
     /** Adds a row for which {@link #admits} returned true. */
-    void offer(Found row) {
+    void offer(Hit row) {
         if (worstFirst.size() < k) {
             worstFirst.add(row);
         } else if (bestFirst.compare(row, worstFirst.element()) < 0) {
@@ -59,7 +59,7 @@ final class TopRows {
         }
     }
 
-    List<Found> bestFirst() {
+    List<Hit> bestFirst() {
         return worstFirst.stream().sorted(bestFirst).toList();
     }
 }

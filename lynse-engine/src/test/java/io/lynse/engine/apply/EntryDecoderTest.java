@@ -35,7 +35,7 @@ class EntryDecoderTest {
     @Test
     void readsABatch() {
         Operation entry = decode(EntryType.WRITE_ROWS, ROWS);
-        assertThat(entry).isInstanceOfSatisfying(Entry.WriteRows.class, rows -> {
+        assertThat(entry).isInstanceOfSatisfying(VectorOperation.WriteRows.class, rows -> {
             assertThat(rows.id()).isEqualTo(new CollectionId(7));
             assertThat(rows.clock()).isEqualTo(99);
             assertThat(rows.batch().kind()).isEqualTo(WriteKind.UPSERT);
@@ -44,7 +44,7 @@ class EntryDecoderTest {
     }
 
     @Test
-    void refusesWhatIsNoEntry() {
+    void rejectsMalformedEntries() {
         assertMalformed(EntryDecoder.decode(99, 1, ByteBuffer.allocate(0)).entry(), "unknown entry type 99");
         assertMalformed(EntryDecoder.decode(0, 1, ByteBuffer.allocate(0)).entry(), "unknown entry type 0");
         assertMalformed(EntryDecoder.decode(EntryType.COMPACT_VALUE, 2, ByteBuffer.allocate(0)).entry(), "unknown version 2");
@@ -52,7 +52,7 @@ class EntryDecoderTest {
     }
 
     @Test
-    void refusesABatchWhosePartsDoNotFit() {
+    void rejectsInconsistentBatch() {
         assertMalformed(decode(EntryType.WRITE_ROWS, ROWS.toBuilder().setCount(3).build()), "Expected 24 bytes, got 16");
         assertMalformed(decode(EntryType.WRITE_ROWS, ROWS.toBuilder().setIds(Wire.ids(Ids.of(1))).build()), "ids length must match");
         assertMalformed(decode(EntryType.WRITE_ROWS, ROWS.toBuilder().setFields(ByteString.copyFrom(new byte[] {0, 9})).build()), "a presence byte must be 0 or 1");
@@ -60,7 +60,7 @@ class EntryDecoderTest {
     }
 
     @Test
-    void refusesVectorsThatAreNotFinite() {
+    void rejectsNonFiniteVectors() {
         for (float bad : new float[] {Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY}) {
             var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2}, new float[] {3, bad}), Ids.of(1, 2), FieldBlock.NONE);
             assertMalformed(decode(EntryType.WRITE_ROWS, Wire.writeRows(new CollectionId(1), batch, 1, new byte[16])), "vector 1 has a component");
@@ -68,20 +68,20 @@ class EntryDecoderTest {
     }
 
     @Test
-    void refusesNamesThatWouldBePaths() {
+    void rejectsNamesThatContainPaths() {
         assertMalformed(decode(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("../x").build()), "database name");
         assertMalformed(decode(EntryType.CREATE_COLLECTION,
                 CreateCollection.newBuilder().setDatabase("db").setCollection("a/b").build()), "collection name");
     }
 
     @Test
-    void refusesAnUnknownIndexMode() {
+    void rejectsUnknownIndexMode() {
         var update = UpdateCollection.newBuilder().setCollectionId(1).setIndex(IndexSetting.newBuilder().setMode("TREE-L2"));
         assertMalformed(decode(EntryType.UPDATE_COLLECTION, update.build()), "unknown index type 'TREE-L2'");
     }
 
     @Test
-    void refusesAnIndexParameterThatNoIndexCanHave() {
+    void rejectsOutOfRangeIndexParameter() {
         var setting = IndexSetting.newBuilder().setMode("HNSW-L2").setParameters(IndexParameters.newBuilder().setM(513));
         assertMalformed(
                 decode(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(1).setIndex(setting).build()), "m must be an integer between 1 and 512: 513");
@@ -90,14 +90,14 @@ class EntryDecoderTest {
     }
 
     @Test
-    void anAbsentModeTakesTheIndexAway() {
+    void absentModeRemovesTheIndex() {
         var update = UpdateCollection.newBuilder().setCollectionId(1).setIndex(IndexSetting.getDefaultInstance());
         assertThat(decode(EntryType.UPDATE_COLLECTION, update.build()))
-                .isInstanceOfSatisfying(Entry.UpdateCollection.class, change -> assertThat(change.index()).isNotNull());
+                .isInstanceOfSatisfying(VectorOperation.UpdateCollection.class, change -> assertThat(change.index()).isNotNull());
         assertThat(decode(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(3).build()))
-                .isEqualTo(new Entry.DropCollection(new CollectionId(3)));
+                .isEqualTo(new VectorOperation.DropCollection(new CollectionId(3)));
         assertThat(decode(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(3).setIds(Wire.ids(Ids.of(4))).setDeleted(true).build()))
-                .isEqualTo(new Entry.MarkRows(new CollectionId(3), Ids.of(4), true));
+                .isEqualTo(new VectorOperation.MarkRows(new CollectionId(3), Ids.of(4), true));
     }
 
     private static Operation decode(EntryType type, MessageLite message) {
@@ -105,6 +105,6 @@ class EntryDecoderTest {
     }
 
     private static void assertMalformed(Operation entry, String reason) {
-        assertThat(entry).isInstanceOfSatisfying(Entry.Malformed.class, bad -> assertThat(bad.error().message()).contains(reason));
+        assertThat(entry).isInstanceOfSatisfying(VectorOperation.Malformed.class, bad -> assertThat(bad.error().message()).contains(reason));
     }
 }

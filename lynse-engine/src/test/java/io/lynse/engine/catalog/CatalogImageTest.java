@@ -30,7 +30,7 @@ class CatalogImageTest {
     }
 
     @Test
-    void aChangeLeavesTheEarlierImageAlone() {
+    void changeDoesNotModifyEarlierImage() {
         CatalogImage before = EMPTY.with(record(1, "a", "x"));
         CatalogImage after = before.without(new CollectionId(1)).withoutDatabase("a");
         assertThat(before.find(new CollectionName("a", "x"))).isPresent();
@@ -41,7 +41,7 @@ class CatalogImageTest {
     }
 
     @Test
-    void anIdIsNeverGivenTwice() {
+    void neverReusesAnId() {
         CatalogImage image = EMPTY.with(record(7, "a", "x")).without(new CollectionId(7));
         assertThat(image.nextId()).isEqualTo(8);
         assertThat(image.with(record(3, "a", "y")).nextId()).isEqualTo(8);
@@ -50,7 +50,7 @@ class CatalogImageTest {
 
     /** Ids can arrive in any order, because clients create collections concurrently and groups can be unavailable. */
     @Test
-    void anIdThatWasOvertakenIsStillUnused() {
+    void skippedIdRemainsUnused() {
         CatalogImage image = EMPTY.with(record(2, "a", "x")).with(record(7, "a", "y"));
         assertThat(unused(image)).containsExactly(1L, 3L, 4L, 5L, 6L, 8L);
         image = image.with(record(4, "a", "z")).with(record(1, "a", "w"));
@@ -62,7 +62,7 @@ class CatalogImageTest {
 
     /** A replayed entry must see the dimension as of its own LSN, or it would be rejected for a different reason. */
     @Test
-    void theDimensionIsUnknownToTheEntriesUpToTheOneThatFixedIt() {
+    void dimensionIsVisibleOnlyAfterTheEntryThatSetIt() {
         CollectionRecord fixed = record(1, "a", "x").withDimension(384, new Lsn(5));
         assertThat(fixed.dimensionAt(new Lsn(4))).isZero();
         assertThat(fixed.dimensionAt(new Lsn(5))).isZero();
@@ -70,7 +70,7 @@ class CatalogImageTest {
     }
 
     @Test
-    void changesKeepTheRest() {
+    void updatesPreserveOtherFields() {
         var parameters = new IndexParameters(Map.of(IndexParameter.M, 8));
         CollectionRecord changed = record(1, "a", "x").withDimension(3, new Lsn(5)).withDescription("words").withIndex(IndexMode.DEFAULT, parameters);
         assertThat(changed.info()).isEqualTo(new CollectionInfo(

@@ -3,11 +3,11 @@ package io.lynse.engine.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.engine.flush.FoldLimits;
-import io.lynse.engine.flush.FoldObserver;
-import io.lynse.engine.flush.Folds;
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.Indexing;
+import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -22,9 +22,9 @@ class OpenCollectionsTest {
 
     /** A read that began before the node stopped, or before its data was replaced, must not get a not-found error. */
     @Test
-    void whatIsClosedIsNotSaidToBeMissing() {
-        try (var folds = new Folds(FoldLimits.DEFAULT, 1 << 20, 1, FoldObserver.NONE)) {
-            var collections = new OpenCollections(directory, folds, new Indexing(GraphBuilds.ofThisProcess()), 0);
+    void reportsUnavailableInsteadOfNotFoundAfterClose() {
+        try (var flushes = new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE)) {
+            var collections = new OpenCollections(directory, flushes, new IndexScheduler(GraphBuilds.ofThisProcess()), 0);
             assertThatThrownBy(() -> collections.get(new CollectionId(1)))
                     .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class));
             collections.close();

@@ -38,10 +38,10 @@ public final class ChildJvm {
     }
 
     /** Runs the main method of a child and then halts. An exception or a timeout gives a non-zero exit code, and a timeout also prints a thread dump. */
-    public static void endsWithin(Duration most, Runnable main) {
+    public static void runWithTimeout(Duration timeout, Runnable main) {
         Thread.ofPlatform().daemon().name("watchdog").start(() -> {
-            LockSupport.parkNanos(most.toNanos());
-            throw hung("main method");
+            LockSupport.parkNanos(timeout.toNanos());
+            throw haltWithThreadDump("main method");
         });
         try {
             main.run();
@@ -53,7 +53,7 @@ public final class ChildJvm {
     }
 
     /** Prints a thread dump and halts this process. */
-    static IllegalStateException hung(String what) {
+    static IllegalStateException haltWithThreadDump(String what) {
         System.out.println("timed out: " + what);
         Thread.getAllStackTraces().forEach((thread, stack) -> {
             System.out.println(thread);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Changes one byte of a data directory or truncates one file, {@value #DAMAGES} times across every kind of file, including the last acknowledged record and the graph. One of these outcomes must follow:
+ * Changes one byte of a data directory or truncates one file, {@value #CORRUPTIONS} times across every kind of file, including the last acknowledged record and the graph. One of these outcomes must follow:
  * <ul>
  * <li>The engine opens with all data.
  * <li>One collection is unavailable with an error that names its directory. The others have all data and accept writes.
@@ -21,21 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class CorruptionIT {
 
-    private static final int DAMAGES = 62; // Two for each kind of file.
+    private static final int CORRUPTIONS = 62; // Two for each kind of file.
     private static final int HEAP_MIB = 96;
 
     @TempDir
     Path temporary;
 
     @Test
-    void damageIsRepairedOrNamed() throws IOException, InterruptedException {
-        int damages = Integer.getInteger("lynse.test.damages", DAMAGES);
+    void corruptionIsRepairedOrReported() throws IOException, InterruptedException {
+        int corruptions = Integer.getInteger("lynse.test.damages", CORRUPTIONS);
         Process child = ChildJvm.start(
-                DamagedEngines.class, HEAP_MIB, temporary.toString(), Integer.toString(damages), Integer.getInteger("lynse.test.damage", 0).toString());
-        String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(child.waitFor()).as(said.lines().filter(line -> !line.startsWith("\tat ")).reduce("", (a, b) -> a + "\n" + b)).isZero();
-        System.out.println(said.lines().filter(line -> line.matches("[\\w.]+: .*")).reduce("", (a, b) -> a + "\n" + b));
-        assertThat(said.lines().filter(line -> line.startsWith("kinds: ")).findFirst().orElseThrow())
+                CorruptionChild.class, HEAP_MIB, temporary.toString(), Integer.toString(corruptions), Integer.getInteger("lynse.test.damage", 0).toString());
+        String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(child.waitFor()).as(output.lines().filter(line -> !line.startsWith("\tat ")).reduce("", (a, b) -> a + "\n" + b)).isZero();
+        System.out.println(output.lines().filter(line -> line.matches("[\\w.]+: .*")).reduce("", (a, b) -> a + "\n" + b));
+        assertThat(output.lines().filter(line -> line.startsWith("kinds: ")).findFirst().orElseThrow())
                 .contains("wal", "catalog", "node.id", "lynse.lock", "segments_N", "si", "fnm", "tim", "tip", "tmd", "doc", "dvd", "dvm", "vec", "vem", "vex", "liv",
                         "half.vec", "half.vemf", "half.vem", "half.vex");
     }

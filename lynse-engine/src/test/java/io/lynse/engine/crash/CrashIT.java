@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrashIT {
 
     private static final int KILLS = Integer.getInteger("lynse.crash.kills", 20);
-    private static final int KILLS_PER_LIFE = 8; // Per data directory.
+    private static final int KILLS_PER_SCENARIO = 8; // Per data directory.
     private static final long SEED = Long.getLong("lynse.seed", 1);
 
     @TempDir
@@ -35,70 +35,70 @@ class CrashIT {
 
     private final Random random = new Random(SEED);
     private final Map<Phase, Integer> killsByPhase = new EnumMap<>(Phase.class);
-    private final List<Phase> toCome = new ArrayList<>();
-    private int byParent;
+    private final List<Phase> pendingPhases = new ArrayList<>();
+    private int killsByParent;
     private int missed;
     private long acknowledged;
     private long inDoubt;
     private long inDoubtKept;
 
     @Test
-    void whatWasAcknowledgedIsThereAndNothingElse() throws IOException, InterruptedException {
-        for (int kills = 0, life = 0; kills < KILLS; kills += KILLS_PER_LIFE, life++) {
-            live(life, Math.min(KILLS_PER_LIFE, KILLS - kills));
+    void recoversAcknowledgedWritesAfterSigkill() throws IOException, InterruptedException {
+        for (int kills = 0, scenario = 0; kills < KILLS; kills += KILLS_PER_SCENARIO, scenario++) {
+            runScenario(scenario, Math.min(KILLS_PER_SCENARIO, KILLS - kills));
         }
         System.out.printf("seed %d: %d kills, by phase %s, by the parent %d, kill point not reached %d; "
                         + "%d operations acknowledged and recovered; of %d in doubt, %d recovered intact and in order%n",
-                SEED, KILLS, killsByPhase, byParent, missed, acknowledged, inDoubt, inDoubtKept);
+                SEED, KILLS, killsByPhase, killsByParent, missed, acknowledged, inDoubt, inDoubtKept);
         if (KILLS >= 40) assertThat(killsByPhase).containsOnlyKeys(Phase.values());
     }
 
-    private void live(int life, int kills) throws IOException, InterruptedException {
-        Path directory = temporary.resolve("life-" + life).resolve("node");
-        var load = new Load(SEED * 1_000 + life);
+    private void runScenario(int scenario, int kills) throws IOException, InterruptedException {
+        Path directory = temporary.resolve("life-" + scenario).resolve("node");
+        var workload = new Workload(SEED * 1_000 + scenario);
         var ledger = new OperationLedger();
         for (int incarnation = 1; incarnation <= kills; incarnation++) {
-            String where = "seed %d, scenario %d, incarnation %d".formatted(SEED, life, incarnation);
-            run(directory, load, incarnation, ledger, where);
+            String where = "seed %d, scenario %d, incarnation %d".formatted(SEED, scenario, incarnation);
+            run(directory, workload, incarnation, ledger, where);
         }
-        try (Engine engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log())) {
+        try (Engine engine = TestEngine.open(CrashChild.settings(directory), CrashChild.log())) {
             ledger.opened(engine.lastLsn().value(), kills + 1);
-            RecoveredStateCheck.same(engine, ledger.history().model(load));
+            RecoveredStateCheck.assertMatches(engine, ledger.history().model(workload));
         }
-        try (Engine engine = TestEngine.open(DoomedEngine.settings(directory), DoomedEngine.log())) {
-            RecoveredStateCheck.same(engine, ledger.history().model(load));
+        try (Engine engine = TestEngine.open(CrashChild.settings(directory), CrashChild.log())) {
+            RecoveredStateCheck.assertMatches(engine, ledger.history().model(workload));
         }
         acknowledged += ledger.last();
         inDoubt += ledger.inDoubt();
         inDoubtKept += ledger.inDoubtKept();
     }
 
-    private void run(Path directory, Load load, int incarnation, OperationLedger ledger, String where) throws IOException, InterruptedException {
+    private void run(Path directory, Workload workload, int incarnation, OperationLedger ledger, String where) throws IOException, InterruptedException {
         Phase phase = nextPhase();
         boolean parentKills = phase != Phase.RECOVERY && random.nextInt(5) == 0;
         int nth = 1 + random.nextInt(switch (phase) {
             case APPEND, SYNC, APPLY -> 150;
-            case RECOVERY, FOLD, PREPARE, CATALOG, FINISH -> 20;
+            case RECOVERY, FLUSH, PREPARE, CATALOG, FINISH -> 20;
             case LARGE_ENTRY, MERGE, COMPACTION, TRIM, DROP -> 5; // These phases are rare.
         });
         int killAfter = 1 + random.nextInt(150);
-        Process child = ChildJvm.start(DoomedEngine.class, 512,
-                directory.toString(), Long.toString(load.seed()), Integer.toString(incarnation), ledger.history().toString(),
+        Process child = ChildJvm.start(CrashChild.class, 512,
+                directory.toString(), Long.toString(workload.seed()), Integer.toString(incarnation), ledger.history().toString(),
                 parentKills ? "-" : phase.name(), Integer.toString(nth));
-        if (parentKills) toCome.add(phase);
-        var said = new StringBuilder();
+        if (parentKills) pendingPhases.add(phase);
+        var output = new StringBuilder();
         int acks = 0;
-        boolean same = false;
+        boolean verified = false;
         try (BufferedReader lines = child.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (!line.startsWith("@")) {
-                    said.append(line).append('\n');
+                    output.append(line).append('\n');
                     continue;
                 }
                 String[] words = line.substring(1).split(" ", 2);
                 switch (words[0]) {
                     case "opened" -> ledger.opened(Long.parseLong(words[1]), incarnation);
-                    case "same" -> same = true;
+                    case "same" -> verified = true;
                     case "begun" -> ledger.begun(Long.parseLong(words[1]));
                     case "acked" -> {
                         ledger.acknowledged(Long.parseLong(words[1]));
@@ -107,26 +107,26 @@ class CrashIT {
                     case "at" -> killsByPhase.merge(Phase.valueOf(words[1]), 1, Integer::sum);
                     case "missed" -> {
                         missed++;
-                        toCome.add(phase);
+                        pendingPhases.add(phase);
                     }
-                    default -> said.append(line).append('\n');
+                    default -> output.append(line).append('\n');
                 }
             }
         } finally {
             child.destroyForcibly();
         }
         int exit = child.waitFor();
-        assertThat(exit).as("%s: the child exited without being killed. Output:\n%s", where, said).isEqualTo(128 + 9);
-        if (phase != Phase.RECOVERY || same) assertThat(same).as("%s: the child compared its state with the model. Output:\n%s", where, said).isTrue();
-        if (parentKills) byParent++;
+        assertThat(exit).as("%s: the child exited without being killed. Output:\n%s", where, output).isEqualTo(128 + 9);
+        if (phase != Phase.RECOVERY || verified) assertThat(verified).as("%s: the child compared its state with the model. Output:\n%s", where, output).isTrue();
+        if (parentKills) killsByParent++;
     }
 
     /** Returns each phase once before repeating any. A phase whose kill point was missed is queued again. */
     private Phase nextPhase() {
-        if (toCome.isEmpty()) {
-            toCome.addAll(List.of(Phase.values()));
-            Collections.shuffle(toCome, random);
+        if (pendingPhases.isEmpty()) {
+            pendingPhases.addAll(List.of(Phase.values()));
+            Collections.shuffle(pendingPhases, random);
         }
-        return toCome.removeFirst();
+        return pendingPhases.removeFirst();
     }
 }

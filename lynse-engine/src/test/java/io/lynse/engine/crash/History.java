@@ -25,27 +25,27 @@ record History(List<Span> spans) {
     }
 
     /** Returns this history extended by the operations of the next incarnation. */
-    History then(int incarnation, long last) {
+    History append(int incarnation, long last) {
         if (last == last()) return this;
-        var longer = new ArrayList<>(spans);
-        longer.add(new Span(incarnation, last));
-        return new History(longer);
+        var extended = new ArrayList<>(spans);
+        extended.add(new Span(incarnation, last));
+        return new History(extended);
     }
 
     /** Returns this history without the operations after the given LSN, which a crash lost. */
     History upTo(long lsn) {
-        var left = new ArrayList<Span>();
+        var kept = new ArrayList<Span>();
         for (Span span : spans) {
-            if (left.isEmpty() ? lsn > 0 : left.getLast().last < lsn) left.add(new Span(span.incarnation, Math.min(span.last, lsn)));
+            if (kept.isEmpty() ? lsn > 0 : kept.getLast().last < lsn) kept.add(new Span(span.incarnation, Math.min(span.last, lsn)));
         }
-        return new History(left);
+        return new History(kept);
     }
 
     /** Builds the model by replaying all operations. */
-    NaiveEngine model(Load load) {
+    NaiveEngine model(Workload workload) {
         var model = new NaiveEngine();
         for (Span span : spans) {
-            while (model.lsn() < span.last) model.apply(load.next(span.incarnation, model));
+            while (model.lsn() < span.last) model.apply(workload.next(span.incarnation, model));
         }
         return model;
     }

@@ -15,37 +15,37 @@ import org.jspecify.annotations.Nullable;
 final class KillPoint implements DiskWatcher {
 
     private final Path root;
-    private final @Nullable Phase wanted;
-    private final AtomicInteger left;
-    private final Function<Path, Phase.Situation> situation;
-    private final Runnable lastWords;
+    private final @Nullable Phase targetPhase;
+    private final AtomicInteger remaining;
+    private final Function<Path, Phase.Context> context;
+    private final Runnable beforeKill;
     private final ThreadLocal<Boolean> dieAfter = ThreadLocal.withInitial(() -> false);
 
     /**
      * @param root the real data directory
-     * @param wanted the phase to crash in, or null to never crash
+     * @param targetPhase the phase to crash in, or null to never crash
      * @param nth the number of the operation, starting at 1
-     * @param situation returns the engine's context for a changed path, relative to the root
-     * @param lastWords runs immediately before the kill
+     * @param context returns the engine's context for a changed path, relative to the root
+     * @param beforeKill runs immediately before the kill
      */
-    KillPoint(Path root, @Nullable Phase wanted, int nth, Function<Path, Phase.Situation> situation, Runnable lastWords) {
+    KillPoint(Path root, @Nullable Phase targetPhase, int nth, Function<Path, Phase.Context> context, Runnable beforeKill) {
         this.root = root;
-        this.wanted = wanted;
-        this.left = new AtomicInteger(nth);
-        this.situation = situation;
-        this.lastWords = lastWords;
+        this.targetPhase = targetPhase;
+        this.remaining = new AtomicInteger(nth);
+        this.context = context;
+        this.beforeKill = beforeKill;
     }
 
     /** Counts an event that has no corresponding disk operation. */
     void reached(Phase phase) {
-        if (phase == wanted && left.decrementAndGet() == 0) die();
+        if (phase == targetPhase && remaining.decrementAndGet() == 0) die();
     }
 
     @Override
     public boolean before(Change change) throws IOException {
         Path relative = root.relativize(change.path());
-        if (wanted == null || Phase.of(change, relative, situation.apply(relative)) != wanted) return true;
-        int now = left.decrementAndGet();
+        if (targetPhase == null || Phase.of(change, relative, context.apply(relative)) != targetPhase) return true;
+        int now = remaining.decrementAndGet();
         if (now > 0) return true;
         // Sizes and hash codes vary between runs, so they serve as a random choice among the three cases.
         if (change instanceof Change.Write(Path path, long position, ByteBuffer from) && from.remaining() % 3 == 0) writeHalf(path, position, from);
@@ -67,7 +67,7 @@ final class KillPoint implements DiskWatcher {
     }
 
     private void die() {
-        lastWords.run();
+        beforeKill.run();
         Sigkill.now();
     }
 }

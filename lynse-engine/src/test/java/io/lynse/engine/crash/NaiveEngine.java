@@ -7,7 +7,7 @@ import io.lynse.model.OrderStamp;
 import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.Fields;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class NaiveEngine {
 
     /** The model of one collection. */
-    static final class Held {
+    static final class ModelCollection {
         final CollectionId id;
         final String name;
         final ElementType elements;
@@ -28,7 +28,7 @@ final class NaiveEngine {
         boolean hasGraph; // Whether the collection has an L2 graph index.
         @Nullable String description;
 
-        private Held(Op.Create create) {
+        private ModelCollection(Op.Create create) {
             id = create.id();
             name = create.name();
             elements = create.elements();
@@ -36,7 +36,7 @@ final class NaiveEngine {
         }
     }
 
-    final Map<Long, Held> collections = new TreeMap<>();
+    final Map<Long, ModelCollection> collections = new TreeMap<>();
     boolean hasDatabase;
     private long lsn;
     private long largestStamp;
@@ -50,59 +50,59 @@ final class NaiveEngine {
     }
 
     /** Applies an operation and returns the expected result, or null if the engine should reject it. */
-    Applied.@Nullable Result apply(Op op) {
+    ApplyResult.@Nullable Result apply(Op op) {
         lsn++;
         return switch (op) {
             case Op.CreateDb() -> {
                 hasDatabase = true;
-                yield new Applied.DatabaseChanged();
+                yield new ApplyResult.DatabaseChanged();
             }
             case Op.Create create -> {
-                collections.put(create.id().value(), new Held(create));
-                yield new Applied.DatabaseChanged();
+                collections.put(create.id().value(), new ModelCollection(create));
+                yield new ApplyResult.DatabaseChanged();
             }
             case Op.Drop(CollectionId id) -> {
                 collections.remove(id.value());
-                yield new Applied.DatabaseChanged();
+                yield new ApplyResult.DatabaseChanged();
             }
             case Op.Describe(CollectionId id, String description) -> {
-                held(id).description = description;
-                yield new Applied.DatabaseChanged();
+                collection(id).description = description;
+                yield new ApplyResult.DatabaseChanged();
             }
             case Op.Index(CollectionId id) -> {
-                held(id).hasGraph = true;
-                yield new Applied.DatabaseChanged();
+                collection(id).hasGraph = true;
+                yield new ApplyResult.DatabaseChanged();
             }
             case Op.Write write -> write(write);
-            case Op.Mark(CollectionId id, List<RowId> ids, boolean deleted) -> {
-                ids.forEach(row -> held(id).rows.mark(row, deleted));
-                yield new Applied.RowsMarked();
+            case Op.SetTombstones(CollectionId id, List<RowId> ids, boolean deleted) -> {
+                ids.forEach(row -> collection(id).rows.mark(row, deleted));
+                yield new ApplyResult.RowsMarked();
             }
-            case Op.Purge(CollectionId id) -> new Applied.RowsCompacted(held(id).rows.compact());
+            case Op.Purge(CollectionId id) -> new ApplyResult.RowsCompacted(collection(id).rows.compact());
         };
     }
 
-    Held held(CollectionId id) {
-        Held held = collections.get(id.value());
-        if (held == null) throw new IllegalArgumentException("there is no collection " + id);
-        return held;
+    ModelCollection collection(CollectionId id) {
+        ModelCollection collection = collections.get(id.value());
+        if (collection == null) throw new IllegalArgumentException("there is no collection " + id);
+        return collection;
     }
 
-    private Applied.@Nullable Result write(Op.Write write) {
-        Held held = held(write.id());
-        NaiveCollection rows = held.rows;
+    private ApplyResult.@Nullable Result write(Op.Write write) {
+        ModelCollection collection = collection(write.id());
+        NaiveCollection rows = collection.rows;
         largestStamp = Math.max(largestStamp, write.clock());
-        int given = write.vectors()[0].length;
-        if (held.dimension > 0 && held.dimension != given) return null;
+        int dimension = write.vectors()[0].length;
+        if (collection.dimension > 0 && collection.dimension != dimension) return null;
         List<RowId> ids = write.ids() != null
                 ? write.ids()
                 : LongStream.rangeClosed(1, write.vectors().length).mapToObj(i -> RowId.of(rows.maxId() + i)).toList();
         if (write.kind() == WriteKind.ADD && ids.stream().anyMatch(rows::has)) return null;
-        held.dimension = given;
+        collection.dimension = dimension;
         for (int row = 0; row < ids.size(); row++) {
             Fields fields = write.fields().isEmpty() ? null : write.fields().get(row);
             rows.upsert(ids.get(row), write.vectors()[row], fields, new OrderStamp(write.clock(), row));
         }
-        return new Applied.RowsWritten(io.lynse.model.Ids.of(new ArrayList<>(ids)));
+        return new ApplyResult.RowsWritten(io.lynse.model.Ids.of(new ArrayList<>(ids)));
     }
 }

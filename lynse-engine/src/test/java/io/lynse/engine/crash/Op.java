@@ -99,11 +99,11 @@ sealed interface Op {
     record Write(CollectionId id, WriteKind kind, @Nullable List<RowId> ids, float[][] vectors, List<@Nullable Fields> fields, long clock)
             implements Op {
 
-        private static final int FRAME = 1 << 20;
+        private static final int FRAME_BYTES = 1 << 20;
 
         /** Returns whether the entry spans several log frames. */
         boolean isLarge() {
-            return (long) vectors.length * vectors[0].length * Float.BYTES > FRAME;
+            return (long) vectors.length * vectors[0].length * Float.BYTES > FRAME_BYTES;
         }
 
         @Override
@@ -119,7 +119,7 @@ sealed interface Op {
         }
     }
 
-    record Mark(CollectionId id, List<RowId> ids, boolean deleted) implements Op {
+    record SetTombstones(CollectionId id, List<RowId> ids, boolean deleted) implements Op {
         @Override
         public EntryType type() {
             return EntryType.MARK_ROWS;

@@ -14,15 +14,15 @@ final class OperationLedger {
 
     /** Returns all submitted operations. The recovered state must be a prefix of them. */
     History history() {
-        return begun > history.last() ? history.then(incarnation, begun) : history;
+        return begun > history.last() ? history.append(incarnation, begun) : history;
     }
 
-    synchronized void opened(long lsn, int by) {
+    synchronized void opened(long lsn, int newIncarnation) {
         assertThat(lsn).as("the recovered log ends between the last acknowledged and the last submitted LSN").isBetween(acknowledged, Math.max(begun, history.last()));
         inDoubt += begun - acknowledged;
         inDoubtKept += lsn - acknowledged;
         history = history().upTo(lsn);
-        incarnation = by;
+        incarnation = newIncarnation;
         begun = lsn;
         acknowledged = lsn; // An entry that was recovered once must never be lost later.
     }

@@ -16,7 +16,7 @@ enum Phase {
     /** An entry has just been applied, and the next one has not. */
     APPLY,
     /** A memtable is flushed to Lucene. */
-    FOLD,
+    FLUSH,
     /** Lucene merges segments. */
     MERGE,
     /** Tombstoned rows are permanently removed. */
@@ -33,26 +33,26 @@ enum Phase {
     DROP;
 
     /** What the workload driver knows about the operations in progress. */
-    record Situation(boolean recovering, boolean largeUnderWay, boolean compacting, boolean collectionExists) {}
+    record Context(boolean recovering, boolean largeEntryInFlight, boolean compacting, boolean collectionExists) {}
 
     /** @param relative the changed path, relative to the data directory */
-    static Phase of(Change change, Path relative, Situation situation) {
-        if (situation.recovering) return RECOVERY;
+    static Phase of(Change change, Path relative, Context context) {
+        if (context.recovering) return RECOVERY;
         String top = relative.getName(0).toString();
         String file = relative.getFileName().toString();
-        if (top.equals("log")) return log(change, file, situation);
+        if (top.equals("log")) return log(change, file, context);
         if (!top.equals("collections")) return CATALOG;
         if (Thread.currentThread().getName().contains("Merge")) return MERGE;
-        if (change instanceof Change.Rename || change instanceof Change.ForceDirectory) return FINISH;
-        if (file.startsWith("pending_segments") || change instanceof Change.Force) return PREPARE;
-        if (!situation.collectionExists && (change instanceof Change.Delete || change instanceof Change.DeleteDirectory)) return DROP;
-        return situation.compacting ? COMPACTION : FOLD;
+        if (change instanceof Change.Rename || change instanceof Change.SyncDirectory) return FINISH;
+        if (file.startsWith("pending_segments") || change instanceof Change.Sync) return PREPARE;
+        if (!context.collectionExists && (change instanceof Change.Delete || change instanceof Change.DeleteDirectory)) return DROP;
+        return context.compacting ? COMPACTION : FLUSH;
     }
 
-    private static Phase log(Change change, String file, Situation situation) {
-        if (change instanceof Change.Force) return SYNC;
+    private static Phase log(Change change, String file, Context context) {
+        if (change instanceof Change.Sync) return SYNC;
         if (change instanceof Change.Delete || change instanceof Change.Rename(Path _, Path to) && to.endsWith("spare")) return TRIM;
-        if (change instanceof Change.Write && file.endsWith(".wal")) return situation.largeUnderWay ? LARGE_ENTRY : APPEND;
+        if (change instanceof Change.Write && file.endsWith(".wal")) return context.largeEntryInFlight ? LARGE_ENTRY : APPEND;
         return APPEND;
     }
 }

@@ -25,27 +25,27 @@ final class RecoveredStateCheck {
     private RecoveredStateCheck() {}
 
     /** @throws AssertionError describing the first difference */
-    static void same(Engine engine, NaiveEngine model) {
-        assertThat(engine.health().trouble()).as("engine failure").isNull();
+    static void assertMatches(Engine engine, NaiveEngine model) {
+        assertThat(engine.health().fatalFailure()).as("engine failure").isNull();
         assertThat(engine.appliedLsn().value()).as("applied LSN").isEqualTo(model.lsn());
         assertThat(engine.largestStamp()).as("largest stamp").isEqualTo(model.largestStamp());
         assertThat(engine.catalog().databases()).isEqualTo(model.hasDatabase ? List.of(Op.DATABASE) : List.of());
         assertThat(engine.catalog().collections().stream().map(info -> info.id().value()).sorted().toList())
                 .as("collections")
                 .isEqualTo(List.copyOf(model.collections.keySet()));
-        model.collections.values().forEach(held -> same(engine, held));
+        model.collections.values().forEach(collection -> assertMatches(engine, collection));
     }
 
-    static void same(Engine engine, NaiveEngine.Held held) {
-        CollectionId id = held.id;
+    static void assertMatches(Engine engine, NaiveEngine.ModelCollection collection) {
+        CollectionId id = collection.id;
         String where = "collection " + id;
-        NaiveCollection rows = held.rows;
+        NaiveCollection rows = collection.rows;
         var stats = engine.stats(id, true);
         CollectionInfo info = stats.info();
-        assertThat(info.name().collection()).as(where).isEqualTo(held.name);
-        assertThat(info.dimension()).as("%s: dimension", where).isEqualTo(held.dimension);
-        assertThat(info.elementType()).as("%s: elements", where).isEqualTo(held.elements);
-        assertThat(info.description()).as("%s: description", where).isEqualTo(held.description);
+        assertThat(info.name().collection()).as(where).isEqualTo(collection.name);
+        assertThat(info.dimension()).as("%s: dimension", where).isEqualTo(collection.dimension);
+        assertThat(info.elementType()).as("%s: elements", where).isEqualTo(collection.elements);
+        assertThat(info.description()).as("%s: description", where).isEqualTo(collection.description);
         assertThat(stats.rows()).as("%s: rows", where).isEqualTo(rows.rows.size());
         assertThat(stats.tombstones()).as("%s: tombstones", where).isEqualTo(rows.deleted().size());
         assertThat(stats.maxId()).as("%s: max_id", where).isEqualTo(rows.maxId());
@@ -53,12 +53,12 @@ final class RecoveredStateCheck {
         var names = new TreeSet<String>();
         rows.rows.values().forEach(row -> names.addAll(row.fields().toMap().keySet()));
         assertThat(stats.fieldNames()).as("%s: field names", where).containsExactlyElementsOf(names);
-        same(where, engine.read(id, new RowSelection.Head(ALL), true, true), rows.inOrder());
-        same(where + ", deleted", engine.read(id, new RowSelection.Deleted(), true, true), rows.deleted());
-        if (held.dimension > 0 && !rows.rows.isEmpty()) search(engine, held, where);
+        assertMatches(where, engine.read(id, new RowSelection.Head(ALL), true, true), rows.inOrder());
+        assertMatches(where + ", deleted", engine.read(id, new RowSelection.Deleted(), true, true), rows.deleted());
+        if (collection.dimension > 0 && !rows.rows.isEmpty()) assertSearchMatches(engine, collection, where);
     }
 
-    private static void same(String where, Rows found, List<NaiveCollection.Row> expected) {
+    private static void assertMatches(String where, Rows found, List<NaiveCollection.Row> expected) {
         assertThat(found.ids().toList()).as("%s: ids in order", where).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
         for (int i = 0; i < expected.size(); i++) {
             NaiveCollection.Row row = expected.get(i);
@@ -69,37 +69,37 @@ final class RecoveredStateCheck {
     }
 
     /** Compares search results. Without an index, the search is exact and uses the default metric, inner product. With a graph, it uses L2 and may miss rows, but must return only live rows with correct scores. */
-    private static void search(Engine engine, NaiveEngine.Held held, String where) {
+    private static void assertSearchMatches(Engine engine, NaiveEngine.ModelCollection collection, String where) {
         record Scored(RowId id, float score) {}
-        float[] query = Load.vector(held.dimension, new Random(held.rows.rowsEver));
+        float[] query = Workload.vector(collection.dimension, new Random(collection.rows.rowsEver));
         int k = 20;
-        if (held.hasGraph) {
-            Hits hits = engine.search(held.id, new Query(query, new Query.Options(k, false, 0)));
-            assertThat(hits.size()).as("%s: search", where).isEqualTo(Math.min(k, held.rows.live().size()));
+        if (collection.hasGraph) {
+            Hits hits = engine.search(collection.id, new Query(query, new Query.Options(k, false, 0)));
+            assertThat(hits.size()).as("%s: search", where).isEqualTo(Math.min(k, collection.rows.live().size()));
             for (int i = 0; i < hits.size(); i++) {
                 RowId id = hits.ids().get(i);
-                NaiveCollection.Row row = held.rows.rows.get(id);
+                NaiveCollection.Row row = collection.rows.rows.get(id);
                 if (row == null || row.deleted()) throw new AssertionError(where + ": search returned a missing or deleted row " + id);
-                assertThat(hits.scores()[i]).as("%s: score of %s", where, id).isEqualTo(squares(query, row.vector()));
+                assertThat(hits.scores()[i]).as("%s: score of %s", where, id).isEqualTo(squaredDistance(query, row.vector()));
             }
             return;
         }
         var scored = new ArrayList<Scored>();
-        for (NaiveCollection.Row row : held.rows.live()) scored.add(new Scored(row.id(), product(query, row.vector())));
+        for (NaiveCollection.Row row : collection.rows.live()) scored.add(new Scored(row.id(), dotProduct(query, row.vector())));
         scored.sort(Comparator.comparingDouble(Scored::score).reversed().thenComparing(Scored::id, RowId.ORDER));
         List<Scored> best = scored.subList(0, Math.min(k, scored.size()));
-        Hits hits = engine.search(held.id, new Query(query, new Query.Options(k, false, 0)));
+        Hits hits = engine.search(collection.id, new Query(query, new Query.Options(k, false, 0)));
         assertThat(hits.ids().toList()).as("%s: search", where).isEqualTo(best.stream().map(Scored::id).toList());
         for (int i = 0; i < best.size(); i++) assertThat(hits.scores()[i]).as("%s: score", where).isEqualTo(best.get(i).score);
     }
 
-    private static float squares(float[] a, float[] b) {
+    private static float squaredDistance(float[] a, float[] b) {
         double sum = 0;
         for (int i = 0; i < a.length; i++) sum += ((double) a[i] - b[i]) * ((double) a[i] - b[i]);
         return (float) sum;
     }
 
-    private static float product(float[] a, float[] b) {
+    private static float dotProduct(float[] a, float[] b) {
         double sum = 0;
         for (int i = 0; i < a.length; i++) sum += (double) a[i] * b[i];
         return (float) sum;

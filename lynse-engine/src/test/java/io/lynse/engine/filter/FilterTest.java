@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests filter semantics. The recorded exchanges check compatibility with LynseDB. These cases cover what LynseDB evaluates incorrectly or does not support. */
 class FilterTest {
 
-    private static final Deadline LATER = Deadline.after(Duration.ofHours(1));
+    private static final Deadline DISTANT_DEADLINE = Deadline.after(Duration.ofHours(1));
 
     private static final List<Map<String, ? extends @Nullable Object>> ROWS = List.of(
             Map.of("n", 1L, "kind", "alpha", "tags", List.of("red", 7L, true), "active", true),
@@ -91,12 +91,12 @@ class FilterTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void selects(String where, List<Integer> rows) {
-        Filter.Matcher matcher = Filter.of(new Condition(where)).matcher(LATER);
+    void selectsMatchingRows(String where, List<Integer> rows) {
+        Filter.Matcher matcher = Filter.of(new Condition(where)).matcher(DISTANT_DEADLINE);
         assertThat(IntStream.range(0, ROWS.size()).filter(row -> matcher.matches(Fields.of(ROWS.get(row)).encoded(), 0)).boxed()).isEqualTo(rows);
     }
 
-    static final List<Arguments> REFUSED = List.of(
+    static final List<Arguments> INVALID = List.of(
             arguments("", "at character 1: "),
             arguments("  ", "at character 3: "),
             arguments("n =", "at character 4: "),
@@ -124,8 +124,8 @@ class FilterTest {
 
     @ParameterizedTest
     @FieldSource("INVALID")
-    void refuses(String where, String reason) {
-        assertThatThrownBy(() -> Filter.of(new Condition(where))).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error())
+    void rejectsInvalidCondition(String where, String reason) {
+        assertThatThrownBy(() -> Filter.of(new Condition(where))).isInstanceOfSatisfying(LynseException.class, rejected -> assertThat(rejected.error())
                 .isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> {
                     assertThat(error.field()).isEqualTo("where");
                     assertThat(error.reason()).startsWith("Invalid argument: invalid where clause at character ").contains(reason).hasSizeLessThan(300);
@@ -134,37 +134,37 @@ class FilterTest {
 
     /** Evaluating the value once per bound would double the time at each nesting level. */
     @Test
-    void nestedRangesTakeNoLongerThanTheirLength() {
+    void nestedBetweenTakesLinearTime() {
         String where = "(".repeat(45) + "(n = 1)" + " BETWEEN false AND true)".repeat(45);
-        assertThat(Filter.of(new Condition(where)).matcher(LATER).matches(Fields.of(ROWS.getFirst()).encoded(), 0)).isTrue();
+        assertThat(Filter.of(new Condition(where)).matcher(DISTANT_DEADLINE).matches(Fields.of(ROWS.getFirst()).encoded(), 0)).isTrue();
     }
 
     @Test
-    void nobodyIsAskedWhenTheTimeIsOver() {
-        var over = new Deadline(0, () -> 1);
-        assertThatThrownBy(() -> Filter.of(new Condition("n = 1")).matcher(over).matches(Fields.EMPTY.encoded(), 0))
-                .isInstanceOfSatisfying(LynseException.class, late -> assertThat(late.error()).isInstanceOf(LynseError.DeadlineExceeded.class));
+    void expiredDeadlineFailsBeforeFirstRow() {
+        var expired = new Deadline(0, () -> 1);
+        assertThatThrownBy(() -> Filter.of(new Condition("n = 1")).matcher(expired).matches(Fields.EMPTY.encoded(), 0))
+                .isInstanceOfSatisfying(LynseException.class, timeout -> assertThat(timeout.error()).isInstanceOf(LynseError.DeadlineExceeded.class));
     }
 
     /** The deadline expires at the second clock read. The first read happens before the row is evaluated. */
     @ParameterizedTest
     @ValueSource(strings = {
         "long LIKE '%aaaaaaaaaaaaaaaaaaaab'", "long REGEXP '(a{10}){10}b'", "long = long", "long > long", "LOWER(long) = 'a'", "list CONTAINS 7"})
-    void aSingleRowThatTakesLongEndsWithTheTime(String where) {
-        var looks = new AtomicLong();
-        var soon = new Deadline(2, looks::incrementAndGet);
+    void deadlineInterruptsSingleSlowRow(String where) {
+        var clockReads = new AtomicLong();
+        var soon = new Deadline(2, clockReads::incrementAndGet);
         byte[] row = Fields.of(Map.of("long", "a".repeat(100_000), "list", Collections.nCopies(100_000, 5L), "n", 1L)).encoded();
         assertThatThrownBy(() -> Filter.of(new Condition(where)).matcher(soon).matches(row, 0))
-                .isInstanceOfSatisfying(LynseException.class, late -> assertThat(late.error()).isInstanceOf(LynseError.DeadlineExceeded.class));
+                .isInstanceOfSatisfying(LynseException.class, timeout -> assertThat(timeout.error()).isInstanceOf(LynseError.DeadlineExceeded.class));
     }
 
     /** Runs with half the stack size of a compute thread. */
     @Test
-    void whatIsJustNotNestedTooDeeplyFitsOnTheStack() throws InterruptedException {
+    void deepestAllowedNestingFitsOnStack() throws InterruptedException {
         int depth = 45;
         String where = "(NOT ".repeat(depth) + "n = 1" + " + 1".repeat(190) + ")".repeat(depth) + " OR n = 1".repeat(800);
         var selected = new boolean[1];
-        Thread thread = new Thread(null, () -> selected[0] = Filter.of(new Condition(where)).matcher(LATER).matches(Fields.of(ROWS.getFirst()).encoded(), 0), "small", 512 << 10);
+        Thread thread = new Thread(null, () -> selected[0] = Filter.of(new Condition(where)).matcher(DISTANT_DEADLINE).matches(Fields.of(ROWS.getFirst()).encoded(), 0), "small", 512 << 10);
         thread.start();
         thread.join();
         assertThat(selected[0]).isTrue();

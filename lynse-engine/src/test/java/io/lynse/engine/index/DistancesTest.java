@@ -66,7 +66,7 @@ class DistancesTest {
 
     @ParameterizedTest(name = "{0}({1}, {2}) = {3}")
     @FieldSource("TABLE")
-    void isAsTheContractSays(Metric metric, float[] a, float[] b, double expected) {
+    void matchesExpectedScore(Metric metric, float[] a, float[] b, double expected) {
         for (double score : new double[] {Distances.of(metric).between(a, b), Distances.of(metric).between(b, a)}) {
             if (Double.isNaN(expected)) assertThat(score).isNaN();
             else assertThat(score).isCloseTo(expected, within(Math.abs(expected) * 1e-6 + 1e-7));
@@ -76,7 +76,7 @@ class DistancesTest {
     /** The recorded responses list tied rows by ascending id. These rows must still tie after rounding to float32, although their float64 sums differ. */
     @ParameterizedTest
     @FieldSource("TIES")
-    void tiesOfTheRecordedExchangesStayTies(Metric metric, float[] query, List<float[]> rows) {
+    void preservesTiesInRecordedResponses(Metric metric, float[] query, List<float[]> rows) {
         float first = (float) Distances.of(metric).between(query, rows.getFirst());
         for (float[] row : rows) assertThat((float) Distances.of(metric).between(query, row)).isEqualTo(first);
     }
@@ -88,7 +88,7 @@ class DistancesTest {
 
     @ParameterizedTest
     @EnumSource(value = Metric.class, mode = EnumSource.Mode.EXCLUDE, names = {"IP", "HAVERSINE"})
-    void ofEqualVectorsIsZero(Metric metric) {
+    void distanceOfEqualVectorsIsZero(Metric metric) {
         assertThat(Distances.of(metric).between(MIX, MIX.clone())).isCloseTo(0, within(1e-7));
     }
 

@@ -13,7 +13,7 @@ class StoredElementsTest {
     private static final int OFFSET = 3; // Deliberately unaligned.
 
     @Test
-    void everyHalfIsReadAsWhatItStandsForAndWrittenAsItself() {
+    void everyFloat16ValueRoundTrips() {
         byte[] stored = everyHalf();
         var read = new float[HALVES];
         StoredElements.read(ElementType.FLOAT16, MemorySegment.ofArray(stored), OFFSET, read, HALVES);
@@ -29,21 +29,21 @@ class StoredElementsTest {
     }
 
     @Test
-    void whatHalvesCannotHoldIsRoundedToTheNearestAndToTheEvenOneOfTwo() {
+    void roundsToNearestWithTiesToEven() {
         for (int bits = 0; bits < 0x7BFF; bits++) {
-            double here = value(bits);
+            double current = value(bits);
             double next = value(bits + 1);
-            double middle = (here + next) / 2; // exact in float32
-            float even = (float) (bits % 2 == 0 ? here : next);
+            double middle = (current + next) / 2; // exact in float32
+            float even = (float) (bits % 2 == 0 ? current : next);
             float[] written = rounded((float) middle, Math.nextDown((float) middle), Math.nextUp((float) middle), (float) -middle);
-            assertThat(written).as("between %04x and the next value", bits).containsExactly(even, (float) here, (float) next, -even);
+            assertThat(written).as("between %04x and the next value", bits).containsExactly(even, (float) current, (float) next, -even);
         }
         assertThat(rounded(65_519.99f)).containsExactly(65_504);
         assertThat(Float.floatToRawIntBits(rounded(-1e-9f)[0])).isEqualTo(Float.floatToRawIntBits(-0f));
     }
 
     @Test
-    void floatsAreKeptToTheBit() {
+    void float32RoundTripsBitForBit() {
         float[] vector = {1, -0f, Float.MIN_VALUE, -Float.MAX_VALUE, 0.1f};
         var stored = MemorySegment.ofArray(new byte[OFFSET + Float.BYTES * vector.length]);
         StoredElements.write(ElementType.FLOAT32, vector, vector.length, stored, OFFSET);
@@ -79,8 +79,8 @@ class StoredElementsTest {
     /** Decodes IEEE 754 binary16: one sign bit, five exponent bits and ten fraction bits. */
     private static float value(int bits) {
         int exponent = bits >> 10 & 31;
-        int digits = bits & 1023;
-        double size = exponent == 0 ? digits * 0x1p-24 : (1024 + digits) * Math.pow(2, exponent - 25);
-        return (float) (bits >> 15 == 0 ? size : -size);
+        int fraction = bits & 1023;
+        double magnitude = exponent == 0 ? fraction * 0x1p-24 : (1024 + fraction) * Math.pow(2, exponent - 25);
+        return (float) (bits >> 15 == 0 ? magnitude : -magnitude);
     }
 }

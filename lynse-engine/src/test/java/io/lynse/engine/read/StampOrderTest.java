@@ -17,7 +17,7 @@ class StampOrderTest {
             row(1, 0, RowId.of(7)), row(1, 3, RowId.of(2)), row(2, 0, RowId.of(1)), row(2, 0, RowId.of("x")), row(5, 1, RowId.of(0)));
 
     @Test
-    void keepsTheFirstAndTheLastWhateverTheOrder() {
+    void selectsFirstAndLastRowsForAnyInputOrder() {
         for (int seed = 0; seed < 20; seed++) {
             var rows = new ArrayList<>(ORDERED);
             Collections.shuffle(rows, new Random(seed));

@@ -17,12 +17,12 @@ class RowKeyTest {
             RowId.of("ab"), RowId.of("\u00e9"), RowId.of("\uFFFD"), RowId.of("\uD83D\uDE00"));
 
     @Test
-    void givesBackTheId() {
+    void roundTripsIds() {
         for (RowId id : IDS) assertThat(RowKey.id(RowKey.of(id))).isEqualTo(id);
     }
 
     @Test
-    void bytesHaveTheOrderOfIds() {
+    void keyOrderMatchesIdOrder() {
         var byId = new ArrayList<>(IDS);
         byId.sort(RowId.ORDER);
         List<RowId> byKey = IDS.stream().map(RowKey::of).sorted(Comparator.<BytesRef>naturalOrder()).map(RowKey::id).toList();
@@ -30,7 +30,7 @@ class RowKeyTest {
     }
 
     @Test
-    void theLongestTextIsWhatLuceneCanIndex() {
+    void longestStringIdFitsLuceneTermLimit() {
         assertThat(RowKey.of(RowId.of("x".repeat(RowId.TEXT_BYTES_MAX))).length).isEqualTo(IndexWriter.MAX_TERM_LENGTH);
     }
 }

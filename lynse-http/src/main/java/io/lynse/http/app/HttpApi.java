@@ -6,7 +6,7 @@ import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.RequestFilter;
-import io.lynse.http.route.Edge;
+import io.lynse.http.route.RouteContext;
 import io.lynse.http.route.Routes;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
@@ -29,7 +29,7 @@ import org.springframework.core.Ordered;
 
 /**
  * The whole public HTTP API. A service imports it into an auto-configured application that {@link ServeOptions#application} made, and
- * gives two beans: its {@link Backend} and its {@link ServiceFace}. A request passes the filters in this order: id and timer, key, body limits.
+ * gives two beans: its {@link Backend} and its {@link ServiceInfo}. A request passes the filters in this order: id and timer, key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, TlsSettings.class})
@@ -91,8 +91,8 @@ public class HttpApi {
     }
 
     @Bean
-    Edge edge(HttpApiSettings settings) {
-        return new Edge(new Limits(settings.maxTopK(), settings.maxBatchVectors()), settings.requestTimeout(),
+    RouteContext routeContext(HttpApiSettings settings) {
+        return new RouteContext(new Limits(settings.maxTopK(), settings.maxBatchVectors()), settings.requestTimeout(),
                 settings.slowQuery(), settings.auditLog());
     }
 
@@ -113,7 +113,7 @@ public class HttpApi {
 
     @Bean
     FilterRegistrationBean<RequestFilter> requestFilter(MeterRegistry registry) {
-        return registered(new RequestFilter(new HttpMeters(registry, Routes.HOT)), 0);
+        return registered(new RequestFilter(new HttpMeters(registry, Routes.FAST_PATHS)), 0);
     }
 
     @Bean
@@ -135,13 +135,13 @@ public class HttpApi {
     }
 
     @Bean
-    ServiceMeters serviceMeters(Backend backend, ServiceFace face) {
-        return new ServiceMeters(backend.catalog(), face);
+    ServiceMeters serviceMeters(Backend backend, ServiceInfo serviceInfo) {
+        return new ServiceMeters(backend.catalog(), serviceInfo);
     }
 
-    private static <F extends Filter> FilterRegistrationBean<F> registered(F filter, int place) {
+    private static <F extends Filter> FilterRegistrationBean<F> registered(F filter, int position) {
         var registration = new FilterRegistrationBean<>(filter);
-        registration.setOrder(Ordered.HIGHEST_PRECEDENCE + place);
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE + position);
         registration.addUrlPatterns("/*");
         return registration;
     }

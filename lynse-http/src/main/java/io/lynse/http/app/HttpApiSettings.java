@@ -1,7 +1,7 @@
 package io.lynse.http.app;
 
 import io.lynse.http.auth.ApiKeys;
-import io.lynse.memory.Machine;
+import io.lynse.memory.MachineResources;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public record HttpApiSettings(
 
     /** Returns the off-heap bytes that requests may hold at once. */
     public long requestMemoryBytes() {
-        return requestMemory != null ? requestMemory.toBytes() : Machine.memoryBytes() / 4;
+        return requestMemory != null ? requestMemory.toBytes() : MachineResources.memoryBytes() / 4;
     }
 
     /** Returns the heap bytes that requests may hold at once. */

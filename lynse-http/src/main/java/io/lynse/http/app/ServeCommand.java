@@ -21,37 +21,37 @@ public final class ServeCommand {
      * @return the exit code
      */
     public static int run(Object command, ServeOptions options, List<String> args, Map<String, String> environment) {
-        forgetNamesSoon();
+        shortenDnsCaching();
         var line = new CommandLine(command).setHelpFactory(ServeCommand::help);
         line.getCommandSpec().version(ProductVersion.line());
         OptionSources sources;
         try {
             sources = OptionSources.of(args, environment);
-        } catch (SettingsException wrong) {
-            return refuse(line, wrong.getMessage());
+        } catch (SettingsException invalid) {
+            return reportUsageError(line, invalid.getMessage());
         }
         sources.warnings().forEach(warning -> line.getErr().println("lynse: warning: " + warning));
         line.setDefaultValueProvider(sources);
-        line.setParameterExceptionHandler((refused, _) -> refuse(line, sources.origin(refused.getArgSpec()) + refused.getMessage()));
+        line.setParameterExceptionHandler((rejected, _) -> reportUsageError(line, sources.origin(rejected.getArgSpec()) + rejected.getMessage()));
         line.setExecutionStrategy(parsed -> {
-            if (CommandLine.executeHelpRequest(parsed) instanceof Integer shown) return shown;
+            if (CommandLine.executeHelpRequest(parsed) instanceof Integer exitCode) return exitCode;
             try {
                 sources.checkKeys(line.getCommandSpec().options());
                 options.check();
-            } catch (SettingsException wrong) {
-                throw new ParameterException(line, wrong.getMessage());
+            } catch (SettingsException invalid) {
+                throw new ParameterException(line, invalid.getMessage());
             }
             return new CommandLine.RunLast().execute(parsed);
         });
         line.setExecutionExceptionHandler((failed, _, _) -> {
-            if (failed instanceof SettingsException wrong) return refuse(line, wrong.getMessage());
+            if (failed instanceof SettingsException invalid) return reportUsageError(line, invalid.getMessage());
             throw failed;
         });
         return line.execute(args.toArray(String[]::new));
     }
 
     /** Shortens DNS caching. A restarted container may have a new address, and its name does not resolve while it is down. By default, the JDK caches successful lookups for 30 s and failed ones for 10 s, and gRPC caches for 30 s. Both read these properties before their first lookup. */
-    private static void forgetNamesSoon() {
+    private static void shortenDnsCaching() {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         System.setProperty("networkaddress.cache.ttl", "2");
@@ -62,9 +62,9 @@ public final class ServeCommand {
         return new CommandLine.Help(command, colors) {
             @Override
             public IOptionRenderer createDefaultOptionRenderer() {
-                IOptionRenderer usual = super.createDefaultOptionRenderer();
+                IOptionRenderer standard = super.createDefaultOptionRenderer();
                 return (option, label, scheme) -> {
-                    Ansi.Text[][] rows = usual.render(option, label, scheme); // the fifth column is the description
+                    Ansi.Text[][] rows = standard.render(option, label, scheme); // the fifth column is the description
                     List<String> variables = OptionSources.variables(option);
                     if (!variables.isEmpty()) rows[rows.length - 1][4] = rows[rows.length - 1][4].concat(" (" + String.join(", ", variables) + ")");
                     return rows;
@@ -73,7 +73,7 @@ public final class ServeCommand {
         };
     }
 
-    private static int refuse(CommandLine line, String message) {
+    private static int reportUsageError(CommandLine line, String message) {
         line.getErr().println(line.getCommandName() + ": " + message);
         line.getErr().println("Run with --help for the settings.");
         return line.getCommandSpec().exitCodeOnInvalidInput();

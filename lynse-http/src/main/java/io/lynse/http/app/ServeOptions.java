@@ -158,8 +158,8 @@ public final class ServeOptions {
     public Tls tls() {
         try {
             return Tls.of(new TlsSettings(tlsCertificate, tlsPrivateKey, tlsAuthority));
-        } catch (IllegalArgumentException wrong) {
-            throw new SettingsException(String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingsException(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -191,8 +191,8 @@ public final class ServeOptions {
         return LogFormat.choose(logFormat, Boolean.getBoolean(LogFormat.TERMINAL_PROPERTY));
     }
 
-    private static void atLeast(long least, String flag, long value) {
-        if (value < least) throw new SettingsException(flag + " must be at least " + least + ": " + value);
+    private static void atLeast(long minimum, String flag, long value) {
+        if (value < minimum) throw new SettingsException(flag + " must be at least " + minimum + ": " + value);
     }
 
     /** Returns these settings as Spring properties. */
@@ -228,11 +228,11 @@ public final class ServeOptions {
     /**
      * Returns a Spring Boot application with these settings, which override any that Spring Boot would take from the environment.
      *
-     * @param more the properties of the service's own options
+     * @param serviceProperties the properties of the service's own options
      */
-    public SpringApplication application(Class<?> main, Map<String, Object> more) {
+    public SpringApplication application(Class<?> main, Map<String, Object> serviceProperties) {
         var properties = new LinkedHashMap<>(springProperties());
-        properties.putAll(more);
+        properties.putAll(serviceProperties);
         SpringApplication application = HttpApi.application(main, properties);
         application.addListeners(new ReadyLog());
         return application;

@@ -1,6 +1,6 @@
 package io.lynse.http.app;
 
-import io.lynse.http.app.ServiceFace.Readiness;
+import io.lynse.http.app.ServiceInfo.Readiness;
 import io.lynse.http.codec.JsonOut;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -13,25 +13,25 @@ import org.springframework.web.bind.annotation.GetMapping;
 @Controller
 final class ServiceController {
 
-    private final ServiceFace face;
+    private final ServiceInfo serviceInfo;
 
-    ServiceController(ServiceFace face) {
-        this.face = face;
+    ServiceController(ServiceInfo serviceInfo) {
+        this.serviceInfo = serviceInfo;
     }
 
     @GetMapping("/")
     void root(HttpServletResponse response) throws IOException {
-        send(response, 200, face.root());
+        send(response, 200, serviceInfo.root());
     }
 
     @GetMapping({"/healthz", "/health"})
     void health(HttpServletResponse response) throws IOException {
-        send(response, 200, face.health());
+        send(response, 200, serviceInfo.health());
     }
 
     @GetMapping("/readyz")
     void ready(HttpServletResponse response) throws IOException {
-        Readiness readiness = face.readiness();
+        Readiness readiness = serviceInfo.readiness();
         send(response, readiness.ready() ? 200 : 503, readiness.body());
     }
 

@@ -23,27 +23,27 @@ final class ServiceMeters implements MeterBinder {
     private static final Pattern RESIDENT_KIB = Pattern.compile("^VmRSS:\\s+(\\d+) kB$", Pattern.MULTILINE);
 
     private final CatalogOperations catalog;
-    private final ServiceFace face;
+    private final ServiceInfo serviceInfo;
     private final double startSeconds = System.currentTimeMillis() / 1000.0;
 
-    ServiceMeters(CatalogOperations catalog, ServiceFace face) {
+    ServiceMeters(CatalogOperations catalog, ServiceInfo serviceInfo) {
         this.catalog = catalog;
-        this.face = face;
+        this.serviceInfo = serviceInfo;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("lynsedb.up", () -> 1).register(registry);
-        Gauge.builder("lynse.ready", face, self -> self.readiness().ready() ? 1 : 0).description("1 while /readyz returns 200").register(registry);
+        Gauge.builder("lynse.ready", serviceInfo, self -> self.readiness().ready() ? 1 : 0).description("1 while /readyz returns 200").register(registry);
         TimeGauge.builder("lynsedb.server.start.time", () -> startSeconds, TimeUnit.SECONDS).register(registry);
         // The names must end in _total, which the client library allows only for counters. These are therefore counters, although they can decrease.
-        FunctionCounter.builder("lynsedb.databases", catalog, told(all -> all.listDatabases().size())).register(registry);
-        FunctionCounter.builder("lynsedb.collections", catalog, told(ServiceMeters::collections)).register(registry);
+        FunctionCounter.builder("lynsedb.databases", catalog, nanIfUnavailable(all -> all.listDatabases().size())).register(registry);
+        FunctionCounter.builder("lynsedb.collections", catalog, nanIfUnavailable(ServiceMeters::collections)).register(registry);
         Gauge.builder("lynsedb.process.resident.memory", () -> residentBytes(PROCESS_STATUS)).baseUnit("bytes").register(registry);
     }
 
     /** Makes a count return NaN while the service is unavailable, such as when its data is quarantined. An exception would fail the whole scrape. */
-    private static ToDoubleFunction<CatalogOperations> told(ToDoubleFunction<CatalogOperations> count) {
+    private static ToDoubleFunction<CatalogOperations> nanIfUnavailable(ToDoubleFunction<CatalogOperations> count) {
         return catalog -> {
             try {
                 return count.applyAsDouble(catalog);

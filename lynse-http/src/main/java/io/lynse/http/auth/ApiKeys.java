@@ -29,16 +29,16 @@ public record ApiKeys(@Nullable String own, List<String> accepted) {
     /**
      * Returns whether a caller's key is valid.
      *
-     * @param given the key, or null if the caller sent none
+     * @param presented the key, or null if the caller sent none
      */
-    public boolean letIn(@Nullable String given) {
+    public boolean accepts(@Nullable String presented) {
         if (own == null) return true;
-        if (given == null) return false;
-        byte[] sent = given.getBytes(StandardCharsets.UTF_8);
+        if (presented == null) return false;
+        byte[] sent = presented.getBytes(StandardCharsets.UTF_8);
         // Compare in constant time, and always compare every key, so that timing reveals nothing.
-        boolean fits = MessageDigest.isEqual(sent, own.getBytes(StandardCharsets.UTF_8));
-        for (String key : accepted) fits |= MessageDigest.isEqual(sent, key.getBytes(StandardCharsets.UTF_8));
-        return fits;
+        boolean matches = MessageDigest.isEqual(sent, own.getBytes(StandardCharsets.UTF_8));
+        for (String key : accepted) matches |= MessageDigest.isEqual(sent, key.getBytes(StandardCharsets.UTF_8));
+        return matches;
     }
 
     /** Describes the keys without revealing them. */

@@ -1,7 +1,7 @@
 package io.lynse.http.backend;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 
 /**
  * The operations that a service provides to the HTTP API, grouped by capability. A shard node and a coordinator each
@@ -10,7 +10,7 @@ import io.lynse.model.Reading;
  *
  * <p>Every operation blocks until it completes or its deadline passes. Callers run on virtual threads. Failures are
  * thrown as {@link LynseException}. A write that returns is durable and visible to every later read, unless that read's
- * {@link Reading} is marked as unconfirmed.
+ * {@link ReadContext} is marked as unconfirmed.
  */
 public record Backend(
         CatalogOperations catalog,

@@ -6,7 +6,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 
@@ -20,15 +20,15 @@ public interface ReadOperations {
      * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id is missing
      */
     Rows read(
-            CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline);
+            CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline);
 
     /** Returns whether a row has this id, even if it has a tombstone. */
-    boolean hasRow(CollectionName name, Ids id, Reading reading, Deadline deadline);
+    boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline);
 
     /**
      * Returns the statistics of a collection.
      *
      * @param withFieldNames whether to collect the names of all fields, which reads every row
      */
-    CollectionStats stats(CollectionName name, boolean withFieldNames, Reading reading, Deadline deadline);
+    CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline);
 }

@@ -5,7 +5,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
 import java.util.List;
 
@@ -17,7 +17,7 @@ public interface SearchOperations {
      *
      * @param memory accounts for the result
      */
-    SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline);
+    SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline);
 
     /**
      * Runs a batch of queries on the node.
@@ -25,7 +25,7 @@ public interface SearchOperations {
      * @param queries float32 vectors, one per query
      * @param memory charged for the response
      */
-    BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline);
+    BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline);
 
     /**
      * The result of one query.

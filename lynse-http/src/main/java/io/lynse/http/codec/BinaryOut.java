@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /** Writes little-endian numbers and blocks of bytes. */
-public final class BinaryOut extends AnswerBytes {
+public final class BinaryOut extends ResponseBuffer {
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -24,21 +24,21 @@ public final class BinaryOut extends AnswerBytes {
     }
 
     BinaryOut u32(int value) {
-        room(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         INT.set(bytes, size, value);
         size += Integer.BYTES;
         return this;
     }
 
     BinaryOut u64(long value) {
-        room(Long.BYTES);
+        ensureCapacity(Long.BYTES);
         LONG.set(bytes, size, value);
         size += Long.BYTES;
         return this;
     }
 
     BinaryOut floats(float[] values) {
-        room(values.length * Float.BYTES);
+        ensureCapacity(values.length * Float.BYTES);
         for (float value : values) {
             FLOAT.set(bytes, size, value);
             size += Float.BYTES;
@@ -48,7 +48,7 @@ public final class BinaryOut extends AnswerBytes {
 
     /** Writes a u32 length followed by the bytes. */
     BinaryOut block(byte[] block) {
-        u32(block.length).room(block.length);
+        u32(block.length).ensureCapacity(block.length);
         System.arraycopy(block, 0, bytes, size, block.length);
         size += block.length;
         return this;

@@ -20,8 +20,8 @@ final class FieldJson {
      * @throws FieldFormatException if LDBF1 cannot represent a value
      */
     static void object(JsonParser json, FieldWriter out) {
-        int place = out.begin();
-        out.end(place, pairs(json, out, 1));
+        int offset = out.begin();
+        out.end(offset, pairs(json, out, 1));
     }
 
     private static int pairs(JsonParser json, FieldWriter out, int depth) {
@@ -50,12 +50,12 @@ final class FieldJson {
             case VALUE_NUMBER_INT -> integer(json, out);
             case VALUE_NUMBER_FLOAT -> out.number(json.getDoubleValue());
             case START_ARRAY -> {
-                int place = out.beginArray();
-                out.end(place, elements(json, out, depth + 1));
+                int offset = out.beginArray();
+                out.end(offset, elements(json, out, depth + 1));
             }
             case START_OBJECT -> {
-                int place = out.beginObject();
-                out.end(place, pairs(json, out, depth + 1));
+                int offset = out.beginObject();
+                out.end(offset, pairs(json, out, depth + 1));
             }
             default -> throw new FieldFormatException("unexpected " + token);
         }

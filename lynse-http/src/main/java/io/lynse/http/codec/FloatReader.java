@@ -19,9 +19,9 @@ final class FloatReader {
     private static final int DIGITS_MAX = 18;
 
     /** The significand bits of a double that a float lacks. Half of their range is the midpoint of two floats. */
-    private static final long DROPPED = (1L << 29) - 1;
-    private static final long MIDDLE = 1L << 28;
-    private static final long DOUBT = 8; // in ulp; the actual error is at most 2
+    private static final long DROPPED_BITS = (1L << 29) - 1;
+    private static final long MIDPOINT = 1L << 28;
+    private static final long MIDPOINT_MARGIN = 8; // in ulp; the actual error is at most 2
 
     private final JsonInput in;
     private float[] elements;
@@ -40,21 +40,21 @@ final class FloatReader {
      * Reads the elements of an array. The input must be positioned after {@code [}, and is left before {@code ]}.
      *
      * @return the number of elements now in {@link #elements}
-     * @throws TextRefusal if an element is not a finite float32
+     * @throws PlainTextRejection if an element is not a finite float32
      */
     int read(String field) {
         int count = 0;
-        in.need();
+        in.ensureNumberBuffered();
         if (in.peek() == ']') return 0;
         while (true) {
-            in.need();
+            in.ensureNumberBuffered();
             float element = number(field, count);
-            if (!Float.isFinite(element)) throw wrong(field, count, "number out of range of float32");
+            if (!Float.isFinite(element)) throw invalidElement(field, count, "number out of range of float32");
             if (count == elements.length) grow();
             elements[count++] = element;
             int next = in.peek();
             if (next == ']') return count;
-            if (next != ',') throw wrong(field, count, "expected `,` or `]`");
+            if (next != ',') throw invalidElement(field, count, "expected `,` or `]`");
             in.position++;
             in.peek();
         }
@@ -96,26 +96,26 @@ final class FloatReader {
                 long eight = (long) EIGHT_BYTES.get(bytes, at) ^ 0x3030_3030_3030_3030L;
                 found = Long.numberOfTrailingZeros((eight | eight + 0x0606_0606_0606_0606L) & 0xF0F0_F0F0_F0F0_F0F0L) >>> 3;
                 if (found == 0) break;
-                significand = significand * TENS[found] + joined(eight << (64 - 8 * found));
+                significand = significand * TENS[found] + parseEightDigits(eight << (64 - 8 * found));
                 at += found;
             } while (found == 8);
             scale = at - fraction;
             digits += scale;
-            if (scale == 0) throw wrong(field, index, "a digit must follow the point");
+            if (scale == 0) throw invalidElement(field, index, "a digit must follow the point");
         }
         in.position = at;
-        if ((bytes[at] | 0x20) == 'e') return exactly(field, index, start, afterExponent(field, index, at));
-        if (in.cutAt(at)) throw wrong(field, index, "a number must not be longer than " + JsonInput.NUMBER_LENGTH_MAX + " characters");
-        if (scale >= TENTHS.length || digits > DIGITS_MAX && digits - leadingZeros(first) > DIGITS_MAX) return exactly(field, index, start, at);
+        if ((bytes[at] | 0x20) == 'e') return parseSlowly(field, index, start, afterExponent(field, index, at));
+        if (in.isTruncatedAt(at)) throw invalidElement(field, index, "a number must not be longer than " + JsonInput.NUMBER_LENGTH_MAX + " characters");
+        if (scale >= TENTHS.length || digits > DIGITS_MAX && digits - leadingZeros(first) > DIGITS_MAX) return parseSlowly(field, index, start, at);
 
         double value = significand * TENTHS[scale];
-        long dropped = Double.doubleToRawLongBits(value) & DROPPED;
-        if (Math.abs(dropped - MIDDLE) < DOUBT) return exactly(field, index, start, at);
+        long dropped = Double.doubleToRawLongBits(value) & DROPPED_BITS;
+        if (Math.abs(dropped - MIDPOINT) < MIDPOINT_MARGIN) return parseSlowly(field, index, start, at);
         return (float) (negative ? -value : value);
     }
 
     /** Returns the value of eight digits, with the first digit in the lowest byte. */
-    private static long joined(long digits) {
+    private static long parseEightDigits(long digits) {
         long pairs = digits * 10 + (digits >>> 8);
         return (pairs & 0x0000_00FF_0000_00FFL) * 0x000F_4240_0000_0064L
                 + (pairs >>> 16 & 0x0000_00FF_0000_00FFL) * 0x0000_2710_0000_0001L >>> 32;
@@ -136,17 +136,17 @@ final class FloatReader {
         int first = at;
         while (bytes[at] >= '0' && bytes[at] <= '9') at++;
         in.position = at;
-        if (at == first) throw wrong(field, index, "a digit must follow the exponent sign");
+        if (at == first) throw invalidElement(field, index, "a digit must follow the exponent sign");
         return at;
     }
 
-    private float exactly(String field, int index, int start, int end) {
-        if (in.cutAt(end)) throw wrong(field, index, "a number must not be longer than " + JsonInput.NUMBER_LENGTH_MAX + " characters");
+    private float parseSlowly(String field, int index, int start, int end) {
+        if (in.isTruncatedAt(end)) throw invalidElement(field, index, "a number must not be longer than " + JsonInput.NUMBER_LENGTH_MAX + " characters");
         return Float.parseFloat(new String(in.bytes, start, end - start, StandardCharsets.ISO_8859_1));
     }
 
-    private TextRefusal notANumber(String field, int index, byte first) {
-        String what = switch (first) {
+    private PlainTextRejection notANumber(String field, int index, byte first) {
+        String actualType = switch (first) {
             case 'n' -> "null";
             case '"' -> "string";
             case 't', 'f' -> "boolean";
@@ -155,11 +155,11 @@ final class FloatReader {
             case 0 -> "end of the body";
             default -> null;
         };
-        if (what == null) return wrong(field, index, "malformed number");
-        return wrong(field, index, "invalid type: " + what + ", expected f32");
+        if (actualType == null) return invalidElement(field, index, "malformed number");
+        return invalidElement(field, index, "invalid type: " + actualType + ", expected f32");
     }
 
-    private TextRefusal wrong(String field, int index, String reason) {
-        return in.refusal(field + "[" + index + "]: " + reason);
+    private PlainTextRejection invalidElement(String field, int index, String reason) {
+        return in.rejection(field + "[" + index + "]: " + reason);
     }
 }

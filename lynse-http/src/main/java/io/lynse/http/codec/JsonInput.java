@@ -28,15 +28,15 @@ final class JsonInput implements DataInput {
     private static final int TEXT_FACTOR = 4;
 
     /** Windows up to this size are not charged to the budget, because their total is negligible. */
-    private static final int UNCOUNTED = 8 * 1024;
+    private static final int UNCHARGED_WINDOW_MAX = 8 * 1024;
 
     final RequestMemory memory;
     private final InputStream in;
     private boolean inText;
     private long textBytes; // bytes charged for the string that is being read
     private boolean exhausted;
-    private int refillFrom = -1;
-    private long gone; // bytes that have left the window
+    private int fillThreshold = -1;
+    private long discarded; // bytes that have left the window
     private long linesBefore; // line feeds that have left the window
     private long columnBefore; // bytes after the last such line feed that have left the window
 
@@ -51,13 +51,13 @@ final class JsonInput implements DataInput {
         this.memory = memory;
         // The window is one byte larger than the body, so that the first read detects the end.
         long window = length < 0 ? WINDOW_MAX : Math.clamp(length + 1, WINDOW_MIN, WINDOW_MAX);
-        if (window > UNCOUNTED) memory.countHeap(window);
+        if (window > UNCHARGED_WINDOW_MAX) memory.countHeap(window);
         this.bytes = new byte[(int) window + SLACK];
     }
 
     /** Ensures that the next number and its leading whitespace are in the window, starting at {@link #position}. */
-    void need() {
-        while (position > refillFrom) fill();
+    void ensureNumberBuffered() {
+        while (position > fillThreshold) fill();
     }
 
     /** Returned by {@link #peek} at the end of the body. */
@@ -76,7 +76,7 @@ final class JsonInput implements DataInput {
     }
 
     /** Returns whether the window ends at this index while the body continues, so that a number ending here may be incomplete. */
-    boolean cutAt(int at) {
+    boolean isTruncatedAt(int at) {
         return at >= end && !exhausted;
     }
 
@@ -93,7 +93,7 @@ final class JsonInput implements DataInput {
 
     /** Returns the number of body bytes before {@link #position}. */
     long offset() {
-        return gone + position;
+        return discarded + position;
     }
 
     /** Returns the current line and column in the format of serde's error messages. */
@@ -111,28 +111,28 @@ final class JsonInput implements DataInput {
     }
 
     private void fill() {
-        countGone();
-        gone += position;
+        countDiscardedLines();
+        discarded += position;
         int kept = end - position;
         System.arraycopy(bytes, position, bytes, 0, kept);
         position = 0;
-        int room = bytes.length - SLACK - kept;
+        int capacity = bytes.length - SLACK - kept;
         try {
-            int got = in.readNBytes(bytes, kept, room);
+            int got = in.readNBytes(bytes, kept, capacity);
             end = kept + got;
-            exhausted = got < room;
+            exhausted = got < capacity;
             if (inText) {
                 memory.countHeap((long) got * TEXT_FACTOR);
                 textBytes += (long) got * TEXT_FACTOR;
             }
-        } catch (IOException cut) {
-            throw new BrokenTransfer(cut);
+        } catch (IOException disconnected) {
+            throw new IncompleteRequestException(disconnected);
         }
-        refillFrom = exhausted ? Integer.MAX_VALUE : end - NUMBER_LENGTH_MAX;
+        fillThreshold = exhausted ? Integer.MAX_VALUE : end - NUMBER_LENGTH_MAX;
         for (int i = 0; i < SLACK; i++) bytes[end + i] = 0;
     }
 
-    private void countGone() {
+    private void countDiscardedLines() {
         for (int i = 0; i < position; i++) {
             columnBefore++;
             if (bytes[i] == '\n') {
@@ -168,64 +168,64 @@ final class JsonInput implements DataInput {
 
     @Override
     public int skipBytes(int count) {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public boolean readBoolean() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public short readShort() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public int readUnsignedShort() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public char readChar() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public int readInt() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public long readLong() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public float readFloat() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public double readDouble() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public String readLine() {
-        throw notAsked();
+        throw unsupported();
     }
 
     @Override
     public String readUTF() {
-        throw notAsked();
+        throw unsupported();
     }
 
-    private static UnsupportedOperationException notAsked() {
+    private static UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException("The JSON parser is expected to read only bytes");
     }
 
-    TextRefusal refusal(String reason) {
-        return TextRefusal.json(reason + location());
+    PlainTextRejection rejection(String reason) {
+        return PlainTextRejection.json(reason + location());
     }
 }

@@ -53,7 +53,7 @@ public final class JsonObject {
     /** Rejects the body if it has any other field, so that a misspelled field is not silently ignored. */
     public void allowOnly(String... fields) {
         for (String given : values.keySet()) {
-            if (!List.of(fields).contains(given)) throw refused("unknown field `" + given + "`, expected one of `" + String.join("`, `", fields) + "`");
+            if (!List.of(fields).contains(given)) throw rejection("unknown field `" + given + "`, expected one of `" + String.join("`, `", fields) + "`");
         }
     }
 
@@ -73,16 +73,16 @@ public final class JsonObject {
     }
 
     /** Returns a boolean, or the default if the field is null or absent. */
-    public boolean flag(String field, boolean byDefault) {
+    public boolean flag(String field, boolean defaultValue) {
         Boolean given = optional(field, "a boolean", value -> value instanceof Boolean flag ? flag : null);
-        return given == null ? byDefault : given;
+        return given == null ? defaultValue : given;
     }
 
     /** Returns a non-negative integer, or the default if the field is null or absent. */
-    public int natural(String field, int byDefault) {
+    public int nonNegativeInt(String field, int defaultValue) {
         Long given = optional(field, "usize", value -> value instanceof Long number ? number : null);
-        if (given == null) return byDefault;
-        if (given < 0) throw refused("invalid value: integer `" + given + "`, expected usize");
+        if (given == null) return defaultValue;
+        if (given < 0) throw rejection("invalid value: integer `" + given + "`, expected usize");
         return (int) Math.min(given, Integer.MAX_VALUE);
     }
 
@@ -131,7 +131,7 @@ public final class JsonObject {
         var ids = new ArrayList<RowId>(list.size());
         for (Object element : list) {
             RowId id = id(element);
-            if (id == null) throw refused(field + "[" + ids.size() + "]: data did not match any variant of untagged enum ExternalId");
+            if (id == null) throw rejection(field + "[" + ids.size() + "]: data did not match any variant of untagged enum ExternalId");
             ids.add(id);
         }
         return Ids.of(ids);
@@ -150,21 +150,21 @@ public final class JsonObject {
         };
     }
 
-    private <T> @Nullable T optional(String field, String expected, Function<Object, @Nullable T> as) {
+    private <T> @Nullable T optional(String field, String expected, Function<Object, @Nullable T> convert) {
         Object value = values.get(field);
         if (value == null) return null;
-        T typed = as.apply(value);
+        T typed = convert.apply(value);
         if (typed == null) throw wrongType(field, value, expected);
         return typed;
     }
 
     private @Nullable Object required(String field) {
-        if (!values.containsKey(field)) throw refused("missing field `" + field + "`");
+        if (!values.containsKey(field)) throw rejection("missing field `" + field + "`");
         return values.get(field);
     }
 
-    private TextRefusal wrongType(String field, @Nullable Object value, String expected) {
-        String what = switch (value) {
+    private PlainTextRejection wrongType(String field, @Nullable Object value, String expected) {
+        String actual = switch (value) {
             case null -> "null";
             case String text -> "string \"" + text + "\"";
             case Boolean flag -> "boolean `" + flag + "`";
@@ -173,10 +173,10 @@ public final class JsonObject {
             case List<?> _, float[] _ -> "sequence";
             default -> "map";
         };
-        return refused(field + ": invalid type: " + what + ", expected " + expected);
+        return rejection(field + ": invalid type: " + actual + ", expected " + expected);
     }
 
-    private TextRefusal refused(String reason) {
-        return TextRefusal.json(reason + location);
+    private PlainTextRejection rejection(String reason) {
+        return PlainTextRejection.json(reason + location);
     }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Writes JSON. A float is printed with the fewest digits that parse back to the same float32, and a non-finite number as null. Object keys keep their iteration order. */
-public final class JsonOut extends AnswerBytes {
+public final class JsonOut extends ResponseBuffer {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
@@ -44,7 +44,7 @@ public final class JsonOut extends AnswerBytes {
     /** Appends ASCII text that is already valid JSON. */
     public JsonOut raw(String json) {
         int length = json.length();
-        room(length);
+        ensureCapacity(length);
         for (int i = 0; i < length; i++) bytes[size + i] = (byte) json.charAt(i);
         size += length;
         return this;
@@ -63,25 +63,25 @@ public final class JsonOut extends AnswerBytes {
     }
 
     public JsonOut string(String text) {
-        room(text.length() + 2);
+        ensureCapacity(text.length() + 2);
         put('"');
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c >= 0x20 && c < 0x7F && c != '"' && c != '\\') {
-                room(1);
+                ensureCapacity(1);
                 put(c);
             } else {
-                i += special(text, i, c);
+                i += writeSpecialChar(text, i, c);
             }
         }
-        room(1);
+        ensureCapacity(1);
         put('"');
         return this;
     }
 
     /** Writes a character that needs escaping or UTF-8 encoding, and returns the number of additional chars consumed. */
-    private int special(String text, int at, char c) {
-        room(6);
+    private int writeSpecialChar(String text, int at, char c) {
+        ensureCapacity(6);
         if (c < 0x80) {
             put('\\');
             switch (c) {
@@ -158,9 +158,9 @@ public final class JsonOut extends AnswerBytes {
         raw("[");
         for (int row = 0; row < rows; row++) {
             if (row > 0) raw(",");
-            Fields own = fields.get(row);
-            if (own == null) raw("{}");
-            else object(own.toMap());
+            Fields rowFields = fields.get(row);
+            if (rowFields == null) raw("{}");
+            else object(rowFields.toMap());
         }
         return raw("]");
     }

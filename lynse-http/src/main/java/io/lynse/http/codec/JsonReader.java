@@ -27,7 +27,7 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * A streaming reader for one JSON object. Malformed input or a value of the wrong type causes a {@link TextRefusal} with LynseDB's message and the position in the body.
+ * A streaming reader for one JSON object. Malformed input or a value of the wrong type causes a {@link PlainTextRejection} with LynseDB's message and the position in the body.
  *
  * <pre>{@code
  * for (String key; (key = json.nextKey()) != null; ) {
@@ -62,7 +62,7 @@ public final class JsonReader {
     public JsonReader(InputStream body, long bodyBytes, RequestMemory memory) {
         this.in = new JsonInput(body, bodyBytes, memory);
         this.memory = memory;
-        if (in.peek() == JsonInput.END) throw in.refusal("EOF while parsing a value");
+        if (in.peek() == JsonInput.END) throw in.rejection("EOF while parsing a value");
         this.json = FACTORY.createParser(ObjectReadContext.empty(), (DataInput) in);
         this.bodyBytes = bodyBytes;
     }
@@ -73,15 +73,15 @@ public final class JsonReader {
             if (!started) start();
             String name = json.nextName();
             if (name == null) {
-                if (json.currentToken() != JsonToken.END_OBJECT) throw in.refusal("key must be a string");
-                if (in.peek() != JsonInput.END) throw in.refusal("trailing characters");
+                if (json.currentToken() != JsonToken.END_OBJECT) throw in.rejection("key must be a string");
+                if (in.peek() != JsonInput.END) throw in.rejection("trailing characters");
                 return null;
             }
             json.nextToken();
             key = name;
             return name;
         } catch (JacksonException malformed) {
-            throw in.refusal(malformed.getOriginalMessage()); // The error is not in the value of the last key.
+            throw in.rejection(malformed.getOriginalMessage()); // The error is not in the value of the last key.
         }
     }
 
@@ -95,7 +95,7 @@ public final class JsonReader {
         try {
             json.skipChildren();
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw rejection(malformed);
         }
     }
 
@@ -108,24 +108,24 @@ public final class JsonReader {
     public @Nullable String textOrNull() {
         return switch (json.currentToken()) {
             case VALUE_NULL -> null;
-            case VALUE_STRING -> unicode(reading(this::string));
+            case VALUE_STRING -> requireUnicode(parseToken(this::string));
             default -> throw wrongType("a string");
         };
     }
 
     /** Reads a non-negative integer. JSON null gives the default. */
-    public int natural(int byDefault) {
-        if (json.currentToken() == JsonToken.VALUE_NULL) return byDefault;
+    public int nonNegativeInt(int defaultValue) {
+        if (json.currentToken() == JsonToken.VALUE_NULL) return defaultValue;
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) throw wrongType("usize");
-        long value = json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : reading(json::getLongValue);
-        if (value < 0) throw in.refusal("invalid value: integer `" + value + "`, expected usize");
+        long value = json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : parseToken(json::getLongValue);
+        if (value < 0) throw in.rejection("invalid value: integer `" + value + "`, expected usize");
         return (int) Math.min(value, Integer.MAX_VALUE);
     }
 
     /** Reads a boolean. JSON null gives the default. */
-    public boolean flag(boolean byDefault) {
+    public boolean flag(boolean defaultValue) {
         return switch (json.currentToken()) {
-            case VALUE_NULL -> byDefault;
+            case VALUE_NULL -> defaultValue;
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             default -> throw wrongType("a boolean");
@@ -136,7 +136,7 @@ public final class JsonReader {
     public double real() {
         return switch (json.currentToken()) {
             case VALUE_NULL -> Double.NaN;
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> reading(json::getDoubleValue);
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parseToken(json::getDoubleValue);
             default -> throw wrongType("f64");
         };
     }
@@ -153,11 +153,11 @@ public final class JsonReader {
     /**
      * Reads a list of vectors of equal dimension.
      *
-     * @param mixed the error message for vectors of different dimensions
+     * @param dimensionMismatchMessage the error message for vectors of different dimensions
      */
-    public Vectors vectors(String mixed) {
+    public Vectors vectors(String dimensionMismatchMessage) {
         if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
-        var rows = new VectorRows(bodyBytes, mixed, memory);
+        var rows = new VectorRows(bodyBytes, dimensionMismatchMessage, memory);
         var reader = new FloatReader(in, 1024);
         try {
             for (int row = 0; json.nextToken() != JsonToken.END_ARRAY; row++) {
@@ -168,16 +168,16 @@ public final class JsonReader {
                 endOfNumbers();
             }
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw rejection(malformed);
         }
         return rows.toVectors();
     }
 
     private void endOfNumbers() {
         try {
-            if (json.nextToken() != JsonToken.END_ARRAY) throw in.refusal("expected `]`");
+            if (json.nextToken() != JsonToken.END_ARRAY) throw in.rejection("expected `]`");
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw rejection(malformed);
         }
     }
 
@@ -203,7 +203,7 @@ public final class JsonReader {
             for (; token != JsonToken.END_ARRAY; token = json.nextToken()) mixed.add(id(mixed.size()));
             return Ids.of(mixed);
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw rejection(malformed);
         }
     }
 
@@ -214,11 +214,11 @@ public final class JsonReader {
                 yield RowId.of(intId(index));
             }
             case VALUE_STRING -> {
-                String text = kept(string());
+                String text = retained(string());
                 if (!RowId.isUnicode(text)) throw unpairedSurrogate(key + "[" + index + "]");
                 yield textId(text);
             }
-            default -> throw noId(index);
+            default -> throw invalidId(index);
         };
     }
 
@@ -228,14 +228,14 @@ public final class JsonReader {
     }
 
     private long intId(int index) {
-        if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) throw in.refusal(key + "[" + index + "]: an integer id must be below 2^63");
+        if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) throw in.rejection(key + "[" + index + "]: an integer id must be below 2^63");
         long value = json.getLongValue();
-        if (value < 0) throw noId(index);
+        if (value < 0) throw invalidId(index);
         return value;
     }
 
-    private TextRefusal noId(int index) {
-        return in.refusal(key + "[" + index + "]: data did not match any variant of untagged enum ExternalId");
+    private PlainTextRejection invalidId(int index) {
+        return in.rejection(key + "[" + index + "]: data did not match any variant of untagged enum ExternalId");
     }
 
     /** Reads a list with one field object per row. Returns null for JSON null. */
@@ -247,15 +247,15 @@ public final class JsonReader {
         try {
             for (; json.nextToken() != JsonToken.END_ARRAY; rows++) {
                 if (json.currentToken() != JsonToken.START_OBJECT) throw wrongType("a map");
-                out.presentMark();
+                out.beginPresent();
                 in.beginText();
                 FieldJson.object(json, out);
                 in.endText();
             }
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
-        } catch (FieldFormatException unfit) {
-            throw in.refusal(key + "[" + rows + "]: " + unfit.getMessage());
+            throw rejection(malformed);
+        } catch (FieldFormatException invalid) {
+            throw in.rejection(key + "[" + rows + "]: " + invalid.getMessage());
         }
         return new FieldRows(rows, FieldBlock.checked(out.toBuffer(), rows));
     }
@@ -273,7 +273,7 @@ public final class JsonReader {
             if (key.equals("vector") && json.currentToken() == JsonToken.START_ARRAY) return vector();
             return tree(json.currentToken());
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw rejection(malformed);
         }
     }
 
@@ -287,7 +287,7 @@ public final class JsonReader {
                 memory.countHeap(VALUE_BYTES);
                 yield token == JsonToken.VALUE_TRUE;
             }
-            case VALUE_STRING -> kept(unicode(string()));
+            case VALUE_STRING -> retained(requireUnicode(string()));
             case VALUE_NUMBER_INT -> {
                 memory.countHeap(VALUE_BYTES);
                 yield json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? (Object) json.getBigIntegerValue() : (Object) json.getLongValue();
@@ -305,10 +305,10 @@ public final class JsonReader {
             case START_OBJECT -> {
                 memory.countHeap(LIST_BYTES);
                 Map<String, @Nullable Object> values = new LinkedHashMap<>();
-                for (String name; (name = json.nextName()) != null; ) values.put(kept(unicode(name)), tree(json.nextToken()));
+                for (String name; (name = json.nextName()) != null; ) values.put(retained(requireUnicode(name)), tree(json.nextToken()));
                 yield values;
             }
-            default -> throw in.refusal("expected value");
+            default -> throw in.rejection("expected value");
         };
     }
 
@@ -323,7 +323,7 @@ public final class JsonReader {
     }
 
     /** Rejects a string without a UTF-8 encoding, which would otherwise be stored with a replacement character. */
-    private String unicode(String text) {
+    private String requireUnicode(String text) {
         if (!RowId.isUnicode(text)) throw unpairedSurrogate(key);
         return text;
     }
@@ -334,7 +334,7 @@ public final class JsonReader {
     }
 
     /** Charges a retained string to the memory budget. */
-    private String kept(String text) {
+    private String retained(String text) {
         memory.countHeap(VALUE_BYTES + 2L * text.length());
         return text;
     }
@@ -344,12 +344,12 @@ public final class JsonReader {
         return in.location();
     }
 
-    public TextRefusal missing(String field) {
-        return in.refusal("missing field `" + field + "`");
+    public PlainTextRejection missing(String field) {
+        return in.rejection("missing field `" + field + "`");
     }
 
-    private TextRefusal wrongType(String expected) {
-        return in.refusal("invalid type: " + describe() + ", expected " + expected);
+    private PlainTextRejection wrongType(String expected) {
+        return in.rejection("invalid type: " + describe() + ", expected " + expected);
     }
 
     private String describe() {
@@ -357,9 +357,9 @@ public final class JsonReader {
         return switch (token) {
             case VALUE_NULL -> "null";
             case VALUE_TRUE, VALUE_FALSE -> "boolean `" + token.name().substring(6).toLowerCase(Locale.ROOT) + "`";
-            case VALUE_STRING -> "string \"" + abridged(reading(this::string)) + "\"";
-            case VALUE_NUMBER_INT -> "integer `" + reading(json::getString) + "`";
-            case VALUE_NUMBER_FLOAT -> "floating point `" + reading(json::getString) + "`";
+            case VALUE_STRING -> "string \"" + abridged(parseToken(this::string)) + "\"";
+            case VALUE_NUMBER_INT -> "integer `" + parseToken(json::getString) + "`";
+            case VALUE_NUMBER_FLOAT -> "floating point `" + parseToken(json::getString) + "`";
             case START_ARRAY -> "sequence";
             default -> "map";
         };
@@ -370,18 +370,18 @@ public final class JsonReader {
     }
 
     /** Reads the current token's value. Jackson parses values lazily, so this can still fail. */
-    private <T> T reading(Supplier<T> part) {
+    private <T> T parseToken(Supplier<T> part) {
         try {
             return part.get();
         } catch (JacksonException malformed) {
-            throw refusal(malformed);
+            throw rejection(malformed);
         }
     }
 
-    private TextRefusal refusal(JacksonException malformed) {
+    private PlainTextRejection rejection(JacksonException malformed) {
         String reason = malformed.getOriginalMessage();
         // Jackson itself detects invalid UTF-8, and unpaired surrogates in names, but does not name the field.
         boolean invalidText = reason.contains("surrogate") || reason.contains("UTF-8");
-        return in.refusal(invalidText ? key + " must be valid Unicode: " + reason : reason);
+        return in.rejection(invalidText ? key + " must be valid Unicode: " + reason : reason);
     }
 }

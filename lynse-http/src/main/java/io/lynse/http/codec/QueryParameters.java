@@ -25,7 +25,7 @@ public final class QueryParameters {
             if (to > from) {
                 String name = decoded("a parameter name", query.substring(from, equals));
                 values.put(name, equals == to ? "" : decoded(name, query.substring(equals + 1, to)));
-                if (values.size() > PARAMETERS_MAX) throw TextRefusal.query("more than " + PARAMETERS_MAX + " parameters");
+                if (values.size() > PARAMETERS_MAX) throw PlainTextRejection.query("more than " + PARAMETERS_MAX + " parameters");
             }
             from = to + 1;
         }
@@ -41,7 +41,7 @@ public final class QueryParameters {
             if (next == '%') {
                 int high = at + 2 < bytes.length ? Character.digit(bytes[at + 1], 16) : -1;
                 int low = high >= 0 ? Character.digit(bytes[at + 2], 16) : -1;
-                if (low < 0) throw TextRefusal.query("malformed percent-encoding in `" + field + "`");
+                if (low < 0) throw PlainTextRejection.query("malformed percent-encoding in `" + field + "`");
                 bytes[length++] = (byte) (high << 4 | low);
                 at += 2;
             } else {
@@ -51,7 +51,7 @@ public final class QueryParameters {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, length)).toString();
         } catch (CharacterCodingException invalid) {
-            throw TextRefusal.query(field + " must be valid Unicode, but its bytes are not valid UTF-8");
+            throw PlainTextRejection.query(field + " must be valid Unicode, but its bytes are not valid UTF-8");
         }
     }
 
@@ -61,7 +61,7 @@ public final class QueryParameters {
 
     public String text(String field) {
         String value = values.get(field);
-        if (value == null) throw TextRefusal.query("missing field `" + field + "`");
+        if (value == null) throw PlainTextRejection.query("missing field `" + field + "`");
         return value;
     }
 
@@ -70,16 +70,16 @@ public final class QueryParameters {
     }
 
     /** Returns a required non-negative integer, capped at {@link Integer#MAX_VALUE}. */
-    public int natural(String field) {
-        return natural(field, text(field));
+    public int nonNegativeInt(String field) {
+        return nonNegativeInt(field, text(field));
     }
 
-    public int natural(String field, int byDefault) {
+    public int nonNegativeInt(String field, int defaultValue) {
         String value = values.get(field);
-        return value == null ? byDefault : natural(field, value);
+        return value == null ? defaultValue : nonNegativeInt(field, value);
     }
 
-    private static int natural(String field, String value) {
+    private static int nonNegativeInt(String field, String value) {
         return (int) Math.min(number(field, value), Integer.MAX_VALUE);
     }
 
@@ -93,26 +93,26 @@ public final class QueryParameters {
         try {
             long number = Long.parseLong(value);
             if (number >= 0 && value.charAt(0) != '-') return number;
-        } catch (NumberFormatException none) {
+        } catch (NumberFormatException malformed) {
             // reported below
         }
-        throw TextRefusal.query(field + ": invalid digit found in string, or not 0 to 2^63-1: `" + value + "`");
+        throw PlainTextRejection.query(field + ": invalid digit found in string, or not 0 to 2^63-1: `" + value + "`");
     }
 
-    public boolean flag(String field, boolean byDefault) {
+    public boolean flag(String field, boolean defaultValue) {
         String value = values.get(field);
-        if (value == null) return byDefault;
+        if (value == null) return defaultValue;
         return switch (value) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw TextRefusal.query("provided string was not `true` or `false`");
+            default -> throw PlainTextRejection.query("provided string was not `true` or `false`");
         };
     }
 
     /** Returns a number, which may be {@code inf} or {@code nan}. */
-    public double real(String field, double byDefault) {
+    public double real(String field, double defaultValue) {
         String value = values.get(field);
-        if (value == null) return byDefault;
+        if (value == null) return defaultValue;
         return switch (value.toLowerCase(java.util.Locale.ROOT)) {
             case "inf", "infinity", "+inf" -> Double.POSITIVE_INFINITY;
             case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
@@ -120,8 +120,8 @@ public final class QueryParameters {
             default -> {
                 try {
                     yield Double.parseDouble(value);
-                } catch (NumberFormatException none) {
-                    throw TextRefusal.query(field + ": invalid float literal `" + value + "`");
+                } catch (NumberFormatException malformed) {
+                    throw PlainTextRejection.query(field + ": invalid float literal `" + value + "`");
                 }
             }
         };

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 final class VectorRows {
 
     private final long bodyBytes;
-    private final String mixed;
+    private final String dimensionMismatchMessage;
     private int count;
     private int dimension;
     private final RequestMemory memory;
@@ -22,14 +22,14 @@ final class VectorRows {
      * Creates an empty collector.
      *
      * @param bodyBytes the length of the whole body, used to size the buffer, or -1 if unknown
-     * @param mixed the error message for rows of different dimensions
+     * @param dimensionMismatchMessage the error message for rows of different dimensions
      * @param memory the memory in which the buffer is allocated
      */
-    VectorRows(long bodyBytes, String mixed, RequestMemory memory) {
+    VectorRows(long bodyBytes, String dimensionMismatchMessage, RequestMemory memory) {
         this.memory = memory;
         this.data = memory.allocate(0);
         this.bodyBytes = bodyBytes;
-        this.mixed = mixed;
+        this.dimensionMismatchMessage = dimensionMismatchMessage;
     }
 
     /**
@@ -40,14 +40,14 @@ final class VectorRows {
     void add(float[] elements, int length, int textBytes) {
         if (count == 0) {
             dimension = length;
-            data = memory.grown(data, expectedBytes(textBytes, length * (long) Float.BYTES));
+            data = memory.grow(data, expectedBytes(textBytes, length * (long) Float.BYTES));
         } else if (length != dimension) {
-            throw new LynseException(new LynseError.InvalidArgument("vectors", mixed));
+            throw new LynseException(new LynseError.InvalidArgument("vectors", dimensionMismatchMessage));
         }
         int rowBytes = length * Float.BYTES;
         if (data.remaining() < rowBytes) {
             long needed = data.position() + (long) rowBytes;
-            data = memory.grown(data, Math.max(needed, Math.min(data.capacity() * 3L / 2, RequestMemory.BLOCK_BYTES_MAX)));
+            data = memory.grow(data, Math.max(needed, Math.min(data.capacity() * 3L / 2, RequestMemory.BLOCK_BYTES_MAX)));
         }
         data.slice(data.position(), rowBytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(elements, 0, length);
         data.position(data.position() + rowBytes);

@@ -2,9 +2,9 @@ package io.lynse.http.error;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.codec.BrokenTransfer;
+import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
-import io.lynse.http.codec.TextRefusal;
+import io.lynse.http.codec.PlainTextRejection;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class HttpErrors {
     /** The paths whose errors are sent as plain text, with only the message. */
     private static final Set<String> TEXT_PATHS = Set.of("/search_binary", "/batch_search_binary", "/head_binary", "/tail_binary", "/read_blob");
 
-    private static final Duration PROMOTION = Duration.ofSeconds(1);
+    private static final Duration PROMOTION_RETRY_AFTER = Duration.ofSeconds(1);
 
     private HttpErrors() {}
 
@@ -35,36 +35,36 @@ public final class HttpErrors {
      *
      * @param retryAfter sent in whole seconds, at least 1; null if an unchanged retry would not help
      */
-    record Answer(int status, String code, @Nullable Duration retryAfter) {
-        Answer(int status, String code) {
+    record HttpError(int status, String code, @Nullable Duration retryAfter) {
+        HttpError(int status, String code) {
             this(status, code, null);
         }
     }
 
     /** Returns the HTTP status for an error. */
     public static int status(LynseError error) {
-        return answer(error).status();
+        return toHttpError(error).status();
     }
 
-    static Answer answer(LynseError error) {
+    static HttpError toHttpError(LynseError error) {
         return switch (error) {
-            case LynseError.InvalidArgument _ -> new Answer(400, "invalid_argument");
-            case LynseError.Unsupported _ -> new Answer(400, "unsupported");
-            case LynseError.EmptyCollection _ -> new Answer(400, "empty_database");
-            case LynseError.Unauthorized _ -> new Answer(401, "unauthorized");
-            case LynseError.NotFound _ -> new Answer(404, "not_found");
-            case LynseError.AlreadyExists _ -> new Answer(409, "already_exists");
-            case LynseError.Conflict _ -> new Answer(409, "conflict");
-            case LynseError.PayloadTooLarge _ -> new Answer(413, "payload_too_large");
-            case LynseError.KeyReused _ -> new Answer(422, "idempotency_key_reused");
-            case LynseError.Overloaded overloaded -> new Answer(429, "overloaded", overloaded.retryAfter());
-            case LynseError.Unavailable unavailable -> new Answer(503, "unavailable", unavailable.retryAfter());
-            case LynseError.NotPrimary _, LynseError.StaleEpoch _ -> new Answer(503, "not_primary", PROMOTION);
-            case LynseError.DeadlineExceeded _ -> new Answer(504, "deadline_exceeded");
-            case LynseError.OutcomeUnknown _ -> new Answer(504, "outcome_unknown");
+            case LynseError.InvalidArgument _ -> new HttpError(400, "invalid_argument");
+            case LynseError.Unsupported _ -> new HttpError(400, "unsupported");
+            case LynseError.EmptyCollection _ -> new HttpError(400, "empty_database");
+            case LynseError.Unauthorized _ -> new HttpError(401, "unauthorized");
+            case LynseError.NotFound _ -> new HttpError(404, "not_found");
+            case LynseError.AlreadyExists _ -> new HttpError(409, "already_exists");
+            case LynseError.Conflict _ -> new HttpError(409, "conflict");
+            case LynseError.PayloadTooLarge _ -> new HttpError(413, "payload_too_large");
+            case LynseError.KeyReused _ -> new HttpError(422, "idempotency_key_reused");
+            case LynseError.Overloaded overloaded -> new HttpError(429, "overloaded", overloaded.retryAfter());
+            case LynseError.Unavailable unavailable -> new HttpError(503, "unavailable", unavailable.retryAfter());
+            case LynseError.NotPrimary _, LynseError.StaleEpoch _ -> new HttpError(503, "not_primary", PROMOTION_RETRY_AFTER);
+            case LynseError.DeadlineExceeded _ -> new HttpError(504, "deadline_exceeded");
+            case LynseError.OutcomeUnknown _ -> new HttpError(504, "outcome_unknown");
             // If parts were only rejected, the outcome is known and is a conflict. If any part is unknown, so is the whole request.
-            case LynseError.PartialWrite partial -> new Answer(partial.unknown().isEmpty() ? 409 : 504, "partial_write");
-            case LynseError.Internal _ -> new Answer(500, "internal_error");
+            case LynseError.PartialWrite partial -> new HttpError(partial.unknown().isEmpty() ? 409 : 504, "partial_write");
+            case LynseError.Internal _ -> new HttpError(500, "internal_error");
         };
     }
 
@@ -75,14 +75,14 @@ public final class HttpErrors {
             return;
         }
         switch (failure) {
-            case TextRefusal refusal -> text(response, refusal.status(), refusal.text());
+            case PlainTextRejection plainText -> text(response, plainText.status(), plainText.text());
             case HttpRejection rejection when TEXT_PATHS.contains(request.getRequestURI()) ->
                 text(response, rejection.status(), rejection.reason());
             case HttpRejection rejection -> json(response, rejection);
-            case InvalidParameterException malformed -> text(response, 400, TextRefusal.query(String.valueOf(malformed.getMessage())).text());
-            case LynseException refused -> error(request, response, refused.error());
-            case IOException cut -> text(response, 400, "the body could not be read: " + cut.getMessage());
-            case BrokenTransfer cut -> text(response, 400, "the body could not be read: " + cut.getMessage());
+            case InvalidParameterException malformed -> text(response, 400, PlainTextRejection.query(String.valueOf(malformed.getMessage())).text());
+            case LynseException failed -> error(request, response, failed.error());
+            case IOException incomplete -> text(response, 400, "the body could not be read: " + incomplete.getMessage());
+            case IncompleteRequestException incomplete -> text(response, 400, "the body could not be read: " + incomplete.getMessage());
             default -> {
                 log.atError().addKeyValue("request", response.getHeader(REQUEST_ID)).addKeyValue("path", request.getRequestURI())
                         .setCause(failure).log("request failed");
@@ -99,7 +99,7 @@ public final class HttpErrors {
     }
 
     private static void respond(HttpServletRequest request, HttpServletResponse response, LynseError error) throws IOException {
-        Answer answer = answer(error);
+        HttpError answer = toHttpError(error);
         if (answer.status() == 401) response.setHeader("WWW-Authenticate", "Basic realm=\"LynseDB\"");
         if (answer.retryAfter() != null) response.setHeader("Retry-After", Long.toString(Math.max(1, answer.retryAfter().toSeconds())));
         if (TEXT_PATHS.contains(request.getRequestURI())) {
@@ -127,7 +127,7 @@ public final class HttpErrors {
     }
 
     /** Sends an empty 404, for an unknown route or an unsupported method. */
-    public static void nowhere(HttpServletResponse response) {
+    public static void notFound(HttpServletResponse response) {
         response.setStatus(404);
         response.setContentLength(0);
     }

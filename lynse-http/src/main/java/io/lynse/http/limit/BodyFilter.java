@@ -1,6 +1,6 @@
 package io.lynse.http.limit;
 
-import io.lynse.http.codec.TextRefusal;
+import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
@@ -26,29 +26,29 @@ public final class BodyFilter implements Filter {
 
     private static final String MEMORY = RequestMemory.class.getName();
 
-    private static final Set<String> BINARY = Set.of("/search_binary", "/batch_search_binary", "/add_records_binary", "/upsert_records_binary",
+    private static final Set<String> BINARY_PATHS = Set.of("/search_binary", "/batch_search_binary", "/add_records_binary", "/upsert_records_binary",
             "/bulk_add_binary", "/add_binary_ids", "/upsert_binary", "/write_blob");
 
     /** A body up to this size arrives at once and needs no deadline. */
-    private static final int SMALL = 64 * 1024;
+    private static final int SMALL_BODY_BYTES = 64 * 1024;
     private static final String GZIP_NOTE = " (The limit applies to the decompressed body.)";
 
     private final long jsonMax;
     private final long binaryMax;
-    private final Duration patience;
-    private final Supplier<RequestMemory> memories;
+    private final Duration readTimeout;
+    private final Supplier<RequestMemory> memoryFactory;
 
     /**
      * Creates the filter.
      *
-     * @param patience how long a large body may take to arrive
-     * @param memories creates the memory for each request
+     * @param readTimeout how long a large body may take to arrive
+     * @param memoryFactory creates the memory for each request
      */
-    public BodyFilter(long jsonMax, long binaryMax, Duration patience, Supplier<RequestMemory> memories) {
+    public BodyFilter(long jsonMax, long binaryMax, Duration readTimeout, Supplier<RequestMemory> memoryFactory) {
         this.jsonMax = jsonMax;
         this.binaryMax = binaryMax;
-        this.patience = patience;
-        this.memories = memories;
+        this.readTimeout = readTimeout;
+        this.memoryFactory = memoryFactory;
     }
 
     /** Returns the request's memory. It is freed after the response unless it is retained. */
@@ -65,33 +65,33 @@ public final class BodyFilter implements Filter {
             chain.doFilter(request, response);
             return;
         }
-        var answer = (HttpServletResponse) response;
+        var httpResponse = (HttpServletResponse) response;
         boolean gzip;
         try {
             gzip = GzipRequest.isGzip(http);
         } catch (HttpRejection unsupported) {
-            answer.setHeader("Accept-Encoding", "gzip");
-            HttpErrors.write(http, answer, unsupported);
+            httpResponse.setHeader("Accept-Encoding", "gzip");
+            HttpErrors.write(http, httpResponse, unsupported);
             return;
         }
         long length = http.getContentLengthLong();
-        boolean small = length >= 0 ? length <= SMALL && length <= jsonMax && length <= binaryMax : http.getHeader("transfer-encoding") == null;
-        try (RequestMemory memory = memories.get()) {
+        boolean small = length >= 0 ? length <= SMALL_BODY_BYTES && length <= jsonMax && length <= binaryMax : http.getHeader("transfer-encoding") == null;
+        try (RequestMemory memory = memoryFactory.get()) {
             request.setAttribute(MEMORY, memory);
             if (small && !gzip) chain.doFilter(request, response);
-            else bounded(http, answer, gzip, chain);
+            else filterBounded(http, httpResponse, gzip, chain);
         }
     }
 
-    private void bounded(HttpServletRequest request, HttpServletResponse response, boolean gzip, FilterChain chain)
+    private void filterBounded(HttpServletRequest request, HttpServletResponse response, boolean gzip, FilterChain chain)
             throws IOException, ServletException {
-        boolean binary = BINARY.contains(request.getRequestURI());
+        boolean binary = BINARY_PATHS.contains(request.getRequestURI());
         long bytesMax = binary ? binaryMax : jsonMax;
         if (request.getContentLengthLong() > bytesMax) {
             HttpErrors.write(request, response, tooLarge(binary, request.getContentLengthLong(), ""));
             return;
         }
-        Deadline deadline = Deadline.after(patience);
+        Deadline deadline = Deadline.after(readTimeout);
         var received = new BoundedRequest(request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
         if (!gzip) {
             chain.doFilter(received, response);
@@ -106,7 +106,7 @@ public final class BodyFilter implements Filter {
     }
 
     private RuntimeException tooLarge(boolean binary, long bytes, String note) {
-        return new TextRefusal(413, (binary ? "payload reached size limit"
+        return new PlainTextRejection(413, (binary ? "payload reached size limit"
                 : "JSON payload (" + bytes + " bytes) is larger than allowed (limit: " + jsonMax + " bytes).") + note);
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.http.limit;
 
-import io.lynse.http.codec.TextRefusal;
+import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.model.Deadline;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
@@ -34,7 +34,7 @@ final class BoundedRequest extends HttpServletRequestWrapper {
         read += bytes;
         if (read > bytesMax) throw tooLarge.apply(read);
         // A slow client holds memory that other requests cannot use.
-        if (deadline.remainingNanos() <= 0) throw new TextRefusal(408, "the body did not arrive in time: only " + read + " bytes were received");
+        if (deadline.remainingNanos() <= 0) throw new PlainTextRejection(408, "the body did not arrive in time: only " + read + " bytes were received");
         return bytes;
     }
 

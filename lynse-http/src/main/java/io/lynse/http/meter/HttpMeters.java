@@ -26,14 +26,14 @@ public final class HttpMeters {
     private final Map<String, LongAdder> byClass = new HashMap<>();
     private final Map<String, LongAdder> byKind = new HashMap<>();
     private final Timer duration;
-    private final Map<String, Timer> hotRoutes = new HashMap<>();
+    private final Map<String, Timer> routeTimers = new HashMap<>();
 
     /**
      * Registers the meters.
      *
-     * @param hotRoutes the exact paths that get their own timers
+     * @param fastPathRoutes the exact paths that get their own timers
      */
-    public HttpMeters(MeterRegistry registry, List<String> hotRoutes) {
+    public HttpMeters(MeterRegistry registry, List<String> fastPathRoutes) {
         FunctionCounter.builder("lynsedb.http.requests", requests, LongAdder::sum).register(registry);
         FunctionCounter.builder("lynsedb.http.request.errors", errors, LongAdder::sum).register(registry);
         for (String statusClass : CLASSES) {
@@ -51,15 +51,15 @@ public final class HttpMeters {
             Gauge.builder("lynsedb.http.request.duration.seconds.quantile", duration, timer -> quantile(timer.takeSnapshot().histogramCounts(), timer.count(), quantile))
                     .tag("quantile", Double.toString(quantile)).register(registry);
         }
-        for (String route : hotRoutes) {
-            this.hotRoutes.put(route, Timer.builder("lynse.http.route").tag("route", route).register(registry));
+        for (String route : fastPathRoutes) {
+            this.routeTimers.put(route, Timer.builder("lynse.http.route").tag("route", route).register(registry));
         }
     }
 
     void record(String path, int status, boolean failed, long nanos) {
         requests.increment();
         duration.record(nanos, TimeUnit.NANOSECONDS);
-        Timer route = hotRoutes.get(path);
+        Timer route = routeTimers.get(path);
         if (route != null) route.record(nanos, TimeUnit.NANOSECONDS);
         count(byClass, status < 200 || status > 599 ? "other" : status / 100 + "xx");
         if (status < 400) return;

@@ -28,9 +28,9 @@ public final class RequestFilter implements Filter {
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
         var http = (HttpServletRequest) request;
-        var answer = (HttpServletResponse) response;
+        var httpResponse = (HttpServletResponse) response;
         long id = requests.incrementAndGet();
-        answer.setHeader(HttpErrors.REQUEST_ID, Long.toString(id));
+        httpResponse.setHeader(HttpErrors.REQUEST_ID, Long.toString(id));
         long start = System.nanoTime();
         boolean failed = true;
         try {
@@ -38,10 +38,10 @@ public final class RequestFilter implements Filter {
             failed = false;
         } finally {
             long nanos = System.nanoTime() - start;
-            meters.record(http.getRequestURI(), failed ? 500 : answer.getStatus(), failed, nanos);
+            meters.record(http.getRequestURI(), failed ? 500 : httpResponse.getStatus(), failed, nanos);
             if (log.isDebugEnabled()) {
                 log.atDebug().addKeyValue("request", id).addKeyValue("method", http.getMethod()).addKeyValue("path", http.getRequestURI())
-                        .addKeyValue("status", answer.getStatus()).addKeyValue("micros", nanos / 1000).log("http_request");
+                        .addKeyValue("status", httpResponse.getStatus()).addKeyValue("micros", nanos / 1000).log("http_request");
             }
         }
     }

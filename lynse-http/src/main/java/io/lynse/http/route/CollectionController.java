@@ -14,7 +14,7 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Names;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +30,13 @@ final class CollectionController {
     /** LynseDB's storage chunk size. It is only reported to clients. */
     private static final int CHUNK_SIZE = 100_000;
 
-    private final Edge edge;
+    private final RouteContext context;
     private final CatalogOperations catalog;
     private final ReadOperations reads;
     private final MaintenanceOperations maintenance;
 
-    CollectionController(Edge edge, CatalogOperations catalog, ReadOperations reads, MaintenanceOperations maintenance) {
-        this.edge = edge;
+    CollectionController(RouteContext context, CatalogOperations catalog, ReadOperations reads, MaintenanceOperations maintenance) {
+        this.context = context;
         this.catalog = catalog;
         this.reads = reads;
         this.maintenance = maintenance;
@@ -45,13 +45,13 @@ final class CollectionController {
     @PostMapping("/required_collection")
     Envelope open(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        var spec = new CollectionSpec(body.natural("dim", 0), elementType(body.textOrNull("dtypes")), body.textOrNull("description"));
+        var spec = new CollectionSpec(body.nonNegativeInt("dim", 0), elementType(body.textOrNull("dtypes")), body.textOrNull("description"));
         boolean dropIfExists = body.flag("drop_if_exists", false);
         CollectionInfo info = catalog.openCollection(name, spec, dropIfExists, deadline);
-        edge.audit("required_collection", name);
-        Envelope answer = Envelope.of(name);
+        context.audit("required_collection", name);
+        Envelope envelope = Envelope.of(name);
         IntegerRouting routing = catalog.integerRouting(name, deadline);
-        return routing.present() ? answer.with("config", config(info, routing)) : answer;
+        return routing.present() ? envelope.with("config", config(info, routing)) : envelope;
     }
 
     private static ElementType elementType(@Nullable String dtypes) {
@@ -59,7 +59,7 @@ final class CollectionController {
             case null -> ElementType.FLOAT32;
             case "float32", "f32" -> ElementType.FLOAT32;
             case "float16", "f16" -> ElementType.FLOAT16;
-            default -> throw Edge.invalid("dtypes",
+            default -> throw RouteContext.invalid("dtypes",
                     "Invalid argument: unsupported vector dtype '" + dtypes + "'; expected float32/f32 or float16/f16");
         };
     }
@@ -68,7 +68,7 @@ final class CollectionController {
     Envelope drop(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         catalog.dropCollection(name, deadline);
-        edge.audit("drop_collection", name);
+        context.audit("drop_collection", name);
         return Envelope.of(name);
     }
 
@@ -84,9 +84,9 @@ final class CollectionController {
     private boolean exists(String database, String collection) {
         try {
             return catalog.collectionExists(new CollectionName(database, Names.collection(collection)));
-        } catch (LynseException noName) {
-            if (noName.error() instanceof LynseError.InvalidArgument) return false;
-            throw noName;
+        } catch (LynseException invalidName) {
+            if (invalidName.error() instanceof LynseError.InvalidArgument) return false;
+            throw invalidName;
         }
     }
 
@@ -98,7 +98,7 @@ final class CollectionController {
     Envelope config(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         requireDatabase(name.database());
-        if (!catalog.collectionExists(name)) throw Edge.invalid("collection_name", "Collection '" + name.collection() + "' not found in config");
+        if (!catalog.collectionExists(name)) throw RouteContext.invalid("collection_name", "Collection '" + name.collection() + "' not found in config");
         return Envelope.of(name).with("config", config(catalog.describeCollection(name), catalog.integerRouting(name, deadline)));
     }
 
@@ -135,7 +135,7 @@ final class CollectionController {
             detail.put("dim", info.dimension());
             detail.put("dtypes", info.elementType().text());
             try {
-                detail.put("shape", List.of(reads.stats(info.name(), false, Reading.usual(), deadline).rows(), info.dimension()));
+                detail.put("shape", List.of(reads.stats(info.name(), false, ReadContext.defaults(), deadline).rows(), info.dimension()));
             } catch (LynseException failed) {
                 // A collection with failed files must not prevent the others from being listed.
                 if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) throw failed;
@@ -149,7 +149,7 @@ final class CollectionController {
     }
 
     private static String databaseParameter(JsonObject body) {
-        if (body.raw("database_name") == null) throw Edge.invalid("database_name", "Missing required parameter: database_name");
+        if (body.raw("database_name") == null) throw RouteContext.invalid("database_name", "Missing required parameter: database_name");
         return body.database();
     }
 
@@ -158,7 +158,7 @@ final class CollectionController {
         CollectionName name = body.collection();
         String description = body.text("description");
         catalog.updateDescription(name, description, deadline);
-        edge.audit("update_description", name);
+        context.audit("update_description", name);
         return Envelope.of(name).with("description", description);
     }
 
@@ -166,10 +166,10 @@ final class CollectionController {
     Envelope path(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         StoragePath path = maintenance.storagePath(name, deadline);
-        Envelope answer = Envelope.of(name).with("collection_path", path.path());
-        if (path.path() != null) return answer;
+        Envelope envelope = Envelope.of(name).with("collection_path", path.path());
+        if (path.path() != null) return envelope;
         var shards = new ArrayList<Map<String, Object>>();
         path.groups().forEach(group -> shards.add(new TreeMap<>(Map.of("group", group.group(), "uri", group.uri(), "collection_path", group.path()))));
-        return answer.with("shards", shards);
+        return envelope.with("shards", shards);
     }
 }

@@ -9,7 +9,7 @@ import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 import io.lynse.model.IndexMode;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import java.util.List;
 import java.util.Locale;
@@ -31,16 +31,16 @@ final class CountController {
     }
 
     @PostMapping("/collection_shape")
-    Envelope shape(JsonObject body, Reading reading, Deadline deadline) {
+    Envelope shape(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        CollectionStats stats = reads.stats(name, false, reading, deadline);
+        CollectionStats stats = reads.stats(name, false, readContext, deadline);
         return Envelope.of(name).with("shape", List.of(stats.rows(), stats.info().dimension()));
     }
 
     @PostMapping("/stats")
-    Envelope stats(JsonObject body, Reading reading, Deadline deadline) {
+    Envelope stats(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        CollectionStats stats = reads.stats(name, false, reading, deadline);
+        CollectionStats stats = reads.stats(name, false, readContext, deadline);
         IndexMode mode = stats.info().indexMode();
         return Envelope.of(name).with("stats", new TreeMap<>(Map.of(
                 "dimension", stats.info().dimension(),
@@ -52,9 +52,9 @@ final class CountController {
     }
 
     @PostMapping("/list_fields")
-    Envelope fields(JsonObject body, Reading reading, Deadline deadline) {
+    Envelope fields(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("fields", reads.stats(name, true, reading, deadline).fieldNames());
+        return Envelope.of(name).with("fields", reads.stats(name, true, readContext, deadline).fieldNames());
     }
 
     @PostMapping("/index_mode")
@@ -65,20 +65,20 @@ final class CountController {
     }
 
     @PostMapping("/max_id")
-    Envelope maxId(JsonObject body, Reading reading, Deadline deadline) {
+    Envelope maxId(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("max_id", reads.stats(name, false, reading, deadline).maxId());
+        return Envelope.of(name).with("max_id", reads.stats(name, false, readContext, deadline).maxId());
     }
 
     /** Checks whether a row exists. An invalid id gives false instead of an error. */
     @PostMapping("/is_id_exists")
-    Envelope hasId(JsonObject body, Reading reading, Deadline deadline) {
+    Envelope hasId(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         body.require("id");
-        Object given = body.raw("id");
-        RowId id = "".equals(given) ? null : JsonObject.id(given);
+        Object rawId = body.raw("id");
+        RowId id = "".equals(rawId) ? null : JsonObject.id(rawId);
         catalog.describeCollection(name);
-        return Envelope.of(name).with("is_id_exists", id != null && reads.hasRow(name, Ids.of(List.of(id)), reading, deadline));
+        return Envelope.of(name).with("is_id_exists", id != null && reads.hasRow(name, Ids.of(List.of(id)), readContext, deadline));
     }
 
     @PostMapping("/list_vector_fields")

@@ -13,11 +13,11 @@ import org.springframework.web.bind.annotation.PostMapping;
 @Controller
 final class DatabaseController {
 
-    private final Edge edge;
+    private final RouteContext context;
     private final CatalogOperations catalog;
 
-    DatabaseController(Edge edge, CatalogOperations catalog) {
-        this.edge = edge;
+    DatabaseController(RouteContext context, CatalogOperations catalog) {
+        this.context = context;
         this.catalog = catalog;
     }
 
@@ -31,7 +31,7 @@ final class DatabaseController {
         String name = body.database();
         boolean dropIfExists = body.flag("drop_if_exists", false);
         catalog.createDatabase(name, dropIfExists, deadline);
-        edge.audit("create_database", name, null);
+        context.audit("create_database", name, null);
         return Envelope.ofDatabase(body.text("database_name")); // echo the untrimmed name
     }
 
@@ -39,18 +39,18 @@ final class DatabaseController {
     Envelope drop(JsonObject body, Deadline deadline) {
         String name = body.database();
         catalog.dropDatabase(name, deadline);
-        edge.audit("drop_database", name, null);
+        context.audit("drop_database", name, null);
         return Envelope.ofDatabase(body.text("database_name")); // echo the untrimmed name
     }
 
     /** Checks whether a database exists. An invalid name gives false instead of an error. */
     @PostMapping("/database_exists")
     Envelope exists(JsonObject body) {
-        String given = body.text("database_name");
+        String name = body.text("database_name");
         try {
-            return Envelope.ofDatabase(given).with("exists", catalog.databaseExists(Names.database(given)));
-        } catch (LynseException noName) {
-            return Envelope.ofDatabase(given).with("exists", false);
+            return Envelope.ofDatabase(name).with("exists", catalog.databaseExists(Names.database(name)));
+        } catch (LynseException invalidName) {
+            return Envelope.ofDatabase(name).with("exists", false);
         }
     }
 }

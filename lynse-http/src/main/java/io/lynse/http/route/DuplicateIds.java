@@ -14,7 +14,7 @@ final class DuplicateIds {
     static @Nullable RowId find(Ids ids) {
         return switch (ids) {
             case Ids.Range _ -> null;
-            case Ids.Ints(long[] values) -> ascend(values) ? null : find(values);
+            case Ids.Ints(long[] values) -> isAscending(values) ? null : find(values);
             case Ids.Mixed mixed -> {
                 var seen = new HashSet<RowId>(mixed.size() * 2);
                 yield mixed.values().stream().filter(id -> !seen.add(id)).findFirst().orElse(null);
@@ -22,7 +22,7 @@ final class DuplicateIds {
         };
     }
 
-    private static boolean ascend(long[] values) {
+    private static boolean isAscending(long[] values) {
         for (int i = 1; i < values.length; i++) {
             if (values[i] <= values[i - 1]) return false;
         }

@@ -31,20 +31,20 @@ final class DurabilityController {
 
     @PostMapping("/flush")
     Envelope flush(JsonObject body, Deadline deadline) {
-        return settle(body, Durability.FLUSH, deadline);
+        return persist(body, Durability.FLUSH, deadline);
     }
 
     @PostMapping("/checkpoint")
     Envelope checkpoint(JsonObject body, Deadline deadline) {
-        return settle(body, Durability.CHECKPOINT, deadline);
+        return persist(body, Durability.CHECKPOINT, deadline);
     }
 
     @PostMapping("/close_collection")
     Envelope close(JsonObject body, Deadline deadline) {
-        return settle(body, Durability.CLOSE, deadline);
+        return persist(body, Durability.CLOSE, deadline);
     }
 
-    private Envelope settle(JsonObject body, Durability durability, Deadline deadline) {
+    private Envelope persist(JsonObject body, Durability durability, Deadline deadline) {
         CollectionName name = body.collection();
         maintenance.persist(name, durability, deadline);
         return Envelope.of(name);

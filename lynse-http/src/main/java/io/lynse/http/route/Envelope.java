@@ -43,6 +43,6 @@ public final class Envelope {
      * @param expected the estimated size in bytes
      */
     void send(HttpServletResponse response, int expected) throws IOException {
-        HotServlet.jsonOut(response, expected).raw("{\"status\":\"success\",\"params\":").object(params).raw("}").finish(response);
+        FastPathServlet.jsonOut(response, expected).raw("{\"status\":\"success\",\"params\":").object(params).raw("}").finish(response);
     }
 }

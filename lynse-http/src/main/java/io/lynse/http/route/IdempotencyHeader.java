@@ -19,7 +19,7 @@ final class IdempotencyHeader {
         Enumeration<String> values = request.getHeaders(IdempotencyKey.HEADER);
         if (!values.hasMoreElements()) return null;
         var key = new IdempotencyKey(values.nextElement().strip());
-        if (values.hasMoreElements()) throw Edge.invalid(IdempotencyKey.HEADER, "Idempotency-Key: the header appears more than once");
+        if (values.hasMoreElements()) throw RouteContext.invalid(IdempotencyKey.HEADER, "Idempotency-Key: the header appears more than once");
         return key;
     }
 }

@@ -19,35 +19,35 @@ import org.springframework.web.bind.annotation.PostMapping;
 @Controller
 final class IndexController {
 
-    private final Edge edge;
+    private final RouteContext context;
     private final MaintenanceOperations maintenance;
 
-    IndexController(Edge edge, MaintenanceOperations maintenance) {
-        this.edge = edge;
+    IndexController(RouteContext context, MaintenanceOperations maintenance) {
+        this.context = context;
         this.maintenance = maintenance;
     }
 
     @PostMapping("/build_index")
     Envelope build(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        String given = body.textOrNull("index_mode");
-        String text = given == null ? IndexMode.DEFAULT.text() : given;
-        IndexMode mode = IndexMode.parse(text).orElseThrow(() -> Edge.invalid("index_mode", "Invalid argument: " + (knownFamily(text)
+        String requestedMode = body.textOrNull("index_mode");
+        String text = requestedMode == null ? IndexMode.DEFAULT.text() : requestedMode;
+        IndexMode mode = IndexMode.parse(text).orElseThrow(() -> RouteContext.invalid("index_mode", "Invalid argument: " + (knownFamily(text)
                 ? "unsupported index/metric combination '" + text + "'" : "unknown index type '" + text + "'")));
-        IndexParameters parameters = IndexParameters.of(mode, given(body));
+        IndexParameters parameters = IndexParameters.of(mode, requestedParameters(body));
         maintenance.setIndex(name, mode, parameters, deadline);
-        edge.audit("build_index", name);
+        context.audit("build_index", name);
         return Envelope.of(name).with("index_mode", text).with("n_clusters", body.raw("n_clusters")).with("params", body.raw("params"));
     }
 
     /** Returns the index parameters by name. For older servers, the client also sends {@code n_clusters} outside {@code params}. */
-    private static Map<String, @Nullable Object> given(JsonObject body) {
-        var given = new HashMap<String, @Nullable Object>();
-        int clusters = body.natural("n_clusters", 0);
-        if (clusters > 0) given.put(IndexParameter.N_CLUSTERS.text(), clusters);
+    private static Map<String, @Nullable Object> requestedParameters(JsonObject body) {
+        var requested = new HashMap<String, @Nullable Object>();
+        int clusters = body.nonNegativeInt("n_clusters", 0);
+        if (clusters > 0) requested.put(IndexParameter.N_CLUSTERS.text(), clusters);
         Map<String, @Nullable Object> parameters = body.objectOrNull("params");
-        if (parameters != null) given.putAll(parameters);
-        return given;
+        if (parameters != null) requested.putAll(parameters);
+        return requested;
     }
 
     private static boolean knownFamily(String text) {
@@ -59,7 +59,7 @@ final class IndexController {
     Envelope remove(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         maintenance.setIndex(name, null, IndexParameters.NONE, deadline);
-        edge.audit("remove_index", name);
+        context.audit("remove_index", name);
         return Envelope.of(name);
     }
 }

@@ -6,7 +6,7 @@ import io.lynse.http.limit.BodyFilter;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -20,39 +20,39 @@ import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
  * Resolves controller arguments and writes controller results. All routes, including the fast-path servlets, therefore share one parser, one writer and the same error messages.
- * <p>A controller can take a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, {@link RequestMemory}, {@link IdempotencyKey} or {@link Reading}, and returns an {@link Envelope}. The read context must be declared after the body, which may contain its options.
+ * <p>A controller can take a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, {@link RequestMemory}, {@link IdempotencyKey} or {@link ReadContext}, and returns an {@link Envelope}. The read context must be declared after the body, which may contain its options.
  */
 final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethodReturnValueHandler {
 
-    private final Edge edge;
+    private final RouteContext context;
 
-    JsonExchange(Edge edge) {
-        this.edge = edge;
+    JsonExchange(RouteContext context) {
+        this.context = context;
     }
 
     @Override
     public boolean supportsParameter(MethodParameter parameter) {
         Class<?> type = parameter.getParameterType();
         return type == JsonObject.class || type == QueryParameters.class || type == Deadline.class || type == RequestMemory.class
-                || type == IdempotencyKey.class || type == Reading.class;
+                || type == IdempotencyKey.class || type == ReadContext.class;
     }
 
     @Override
     public @Nullable Object resolveArgument(MethodParameter parameter, @Nullable ModelAndViewContainer model, NativeWebRequest web,
             @Nullable WebDataBinderFactory binders) throws IOException {
         Class<?> type = parameter.getParameterType();
-        if (type == Deadline.class) return edge.deadline();
+        if (type == Deadline.class) return context.deadline();
         HttpServletRequest request = request(web);
         if (type == IdempotencyKey.class) return IdempotencyHeader.key(request);
         if (type == RequestMemory.class) return BodyFilter.memory(request);
         if (type == QueryParameters.class) return new QueryParameters(request.getQueryString());
-        if (type == Reading.class) return kept(request, ReadOptions.of(request, (JsonObject) request.getAttribute(JsonObject.class.getName())));
-        HotServlet.requireJson(request.getContentType());
-        return kept(request, JsonObject.read(request.getInputStream(), request.getContentLengthLong(), BodyFilter.memory(request)));
+        if (type == ReadContext.class) return store(request, ReadOptions.of(request, (JsonObject) request.getAttribute(JsonObject.class.getName())));
+        FastPathServlet.requireJson(request.getContentType());
+        return store(request, JsonObject.read(request.getInputStream(), request.getContentLengthLong(), BodyFilter.memory(request)));
     }
 
     /** Stores an argument in the request, for later arguments and for the response. */
-    private static <T> T kept(HttpServletRequest request, T argument) {
+    private static <T> T store(HttpServletRequest request, T argument) {
         request.setAttribute(argument.getClass().getName(), argument);
         return argument;
     }
@@ -64,12 +64,12 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
 
     @Override
     public void handleReturnValue(@Nullable Object value, MethodParameter type, ModelAndViewContainer model, NativeWebRequest web) throws IOException {
-        if (!(value instanceof Envelope answer)) throw new IllegalStateException(type.getMethod() + " did not return an Envelope");
+        if (!(value instanceof Envelope envelope)) throw new IllegalStateException(type.getMethod() + " did not return an Envelope");
         model.setRequestHandled(true);
         HttpServletResponse response = web.getNativeResponse(HttpServletResponse.class);
         if (response == null) throw new IllegalStateException("no servlet response");
-        if (request(web).getAttribute(Reading.class.getName()) instanceof Reading reading) ReadOptions.tell(reading, response);
-        answer.send(response, 512);
+        if (request(web).getAttribute(ReadContext.class.getName()) instanceof ReadContext readContext) ReadOptions.setUnconfirmedHeader(readContext, response);
+        envelope.send(response, 512);
     }
 
     private static HttpServletRequest request(NativeWebRequest web) {

@@ -1,7 +1,7 @@
 package io.lynse.http.route;
 
 import io.lynse.http.backend.ReadOperations;
-import io.lynse.http.codec.BinaryAnswer;
+import io.lynse.http.codec.BinaryResponse;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.QueryParameters;
@@ -10,7 +10,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
@@ -32,26 +32,26 @@ final class ReadController {
     private static final int N_DEFAULT = 5;
     private static final RowSelection ALL = new RowSelection.Head(Integer.MAX_VALUE);
 
-    private final Edge edge;
+    private final RouteContext context;
     private final ReadOperations reads;
 
-    ReadController(Edge edge, ReadOperations reads) {
-        this.edge = edge;
+    ReadController(RouteContext context, ReadOperations reads) {
+        this.context = context;
         this.reads = reads;
     }
 
     @PostMapping("/query")
-    Envelope query(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope query(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         boolean idsOnly = body.flag("return_ids_only", false);
-        Rows rows = readRows(name, selection(body), false, !idsOnly, memory, reading, deadline);
-        return Envelope.of(name).with("result", idsOnly ? rows.ids() : (JsonOut.Part) out -> records(rows, out));
+        Rows rows = readRows(name, selection(body), false, !idsOnly, memory, readContext, deadline);
+        return Envelope.of(name).with("result", idsOnly ? rows.ids() : (JsonOut.Part) out -> writeRecords(rows, out));
     }
 
     @PostMapping("/query_vectors")
-    Envelope queryVectors(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope queryVectors(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("result", triple(readRows(name, selection(body), true, true, memory, reading, deadline)));
+        return Envelope.of(name).with("result", triple(readRows(name, selection(body), true, true, memory, readContext, deadline)));
     }
 
     private RowSelection selection(JsonObject body) {
@@ -59,12 +59,12 @@ final class ReadController {
         if (where != null) return new RowSelection.Where(where);
         Ids ids = body.idsOrNull("filter_ids");
         if (ids == null) return ALL;
-        edge.limits().batch("filter_ids", ids.size());
+        context.limits().batch("filter_ids", ids.size());
         return new RowSelection.ById(ids);
     }
 
     /** Writes each row's fields, with the row id under {@code id}. The id replaces any field of that name. */
-    private static void records(Rows rows, JsonOut out) {
+    private static void writeRecords(Rows rows, JsonOut out) {
         out.raw("[");
         for (int row = 0; row < rows.size(); row++) {
             if (row > 0) out.raw(",");
@@ -82,63 +82,63 @@ final class ReadController {
     }
 
     @PostMapping("/read_by_only_id")
-    Envelope readById(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope readById(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         body.require("id");
-        var selection = new RowSelection.ById(namedIds(body));
-        return Envelope.of(name).with("item", triple(readRows(name, selection, true, true, memory, reading, deadline)));
+        var selection = new RowSelection.ById(requestedIds(body));
+        return Envelope.of(name).with("item", triple(readRows(name, selection, true, true, memory, readContext, deadline)));
     }
 
     /** Parses {@code id}, which is one id or a list of ids. */
-    private Ids namedIds(JsonObject body) {
-        Object given = body.raw("id");
-        if (given instanceof List<?>) {
+    private Ids requestedIds(JsonObject body) {
+        Object rawId = body.raw("id");
+        if (rawId instanceof List<?>) {
             Ids ids = body.ids("id");
-            edge.limits().batch("ids", ids.size());
+            context.limits().batch("ids", ids.size());
             return ids;
         }
-        RowId id = JsonObject.id(given);
+        RowId id = JsonObject.id(rawId);
         if (id != null) return Ids.of(List.of(id));
-        throw Edge.invalid("id", given instanceof Number ? "Invalid argument: id must be a non-negative integer or string"
+        throw RouteContext.invalid("id", rawId instanceof Number ? "Invalid argument: id must be a non-negative integer or string"
                 : "Invalid argument: id must be a string/int ID or a list of string/int IDs");
     }
 
     @PostMapping("/head")
-    Envelope head(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope head(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        var selection = new RowSelection.Head(edge.limits().topK("n", body.natural("n", N_DEFAULT)));
-        return Envelope.of(name).with("head", triple(readRows(name, selection, true, true, memory, reading, deadline)));
+        var selection = new RowSelection.Head(context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
+        return Envelope.of(name).with("head", triple(readRows(name, selection, true, true, memory, readContext, deadline)));
     }
 
     @PostMapping("/tail")
-    Envelope tail(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope tail(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        var selection = new RowSelection.Tail(edge.limits().topK("n", body.natural("n", N_DEFAULT)));
-        return Envelope.of(name).with("tail", triple(readRows(name, selection, true, true, memory, reading, deadline)));
+        var selection = new RowSelection.Tail(context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
+        return Envelope.of(name).with("tail", triple(readRows(name, selection, true, true, memory, readContext, deadline)));
     }
 
     @GetMapping("/head_binary")
-    void headBinary(QueryParameters parameters, RequestMemory memory, Reading reading, Deadline deadline, HttpServletResponse response) throws IOException {
+    void headBinary(QueryParameters parameters, RequestMemory memory, ReadContext readContext, Deadline deadline, HttpServletResponse response) throws IOException {
         CollectionName name = parameters.collection();
-        var selection = new RowSelection.Head(edge.limits().topK("n", parameters.natural("n", N_DEFAULT)));
-        Rows rows = readRows(name, selection, true, true, memory, reading, deadline);
-        ReadOptions.tell(reading, response);
-        ResponseLimit.countHeap(memory, BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
-        BinaryAnswer.rows(rows, HotServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
+        var selection = new RowSelection.Head(context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
+        Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
+        ReadOptions.setUnconfirmedHeader(readContext, response);
+        ResponseLimit.countHeap(memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
+        BinaryResponse.rows(rows, FastPathServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
     }
 
     @GetMapping("/tail_binary")
-    void tailBinary(QueryParameters parameters, RequestMemory memory, Reading reading, Deadline deadline, HttpServletResponse response) throws IOException {
+    void tailBinary(QueryParameters parameters, RequestMemory memory, ReadContext readContext, Deadline deadline, HttpServletResponse response) throws IOException {
         CollectionName name = parameters.collection();
-        var selection = new RowSelection.Tail(edge.limits().topK("n", parameters.natural("n", N_DEFAULT)));
-        Rows rows = readRows(name, selection, true, true, memory, reading, deadline);
-        ReadOptions.tell(reading, response);
-        ResponseLimit.countHeap(memory, BinaryAnswer.FIELD_COPIES * rows.fields().bytes().remaining());
-        BinaryAnswer.rows(rows, HotServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
+        var selection = new RowSelection.Tail(context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
+        Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
+        ReadOptions.setUnconfirmedHeader(readContext, response);
+        ResponseLimit.countHeap(memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
+        BinaryResponse.rows(rows, FastPathServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
     }
 
     private Rows readRows(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields,
-            RequestMemory memory, Reading reading, Deadline deadline) {
-        return ResponseLimit.check(() -> reads.read(name, selection, withVectors, withFields, memory, reading, deadline));
+            RequestMemory memory, ReadContext readContext, Deadline deadline) {
+        return ResponseLimit.check(() -> reads.read(name, selection, withVectors, withFields, memory, readContext, deadline));
     }
 }

@@ -2,9 +2,9 @@ package io.lynse.http.route;
 
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.codec.QueryParameters;
-import io.lynse.model.Reading;
-import io.lynse.model.Reading.Consistency;
-import io.lynse.model.Reading.From;
+import io.lynse.model.ReadContext;
+import io.lynse.model.ReadContext.Consistency;
+import io.lynse.model.ReadContext.From;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.Locale;
@@ -23,7 +23,7 @@ final class ReadOptions {
 
     private ReadOptions() {}
 
-    static Reading of(HttpServletRequest request, @Nullable JsonObject body) {
+    static ReadContext of(HttpServletRequest request, @Nullable JsonObject body) {
         var parameters = new QueryParameters(request.getQueryString());
         return body == null ? of(parameters, null, null) : of(parameters, body.textOrNull(CONSISTENCY), body.textOrNull(READ_FROM));
     }
@@ -35,32 +35,32 @@ final class ReadOptions {
      * @param from the body's {@code read_from} field, or null
      * @throws io.lynse.error.LynseException InvalidArgument if an option is invalid or has conflicting values
      */
-    static Reading of(QueryParameters parameters, @Nullable String consistency, @Nullable String from) {
-        return new Reading(
-                chosen(CONSISTENCY, Consistency.values(), parameters.textOrNull(CONSISTENCY), consistency),
-                chosen(READ_FROM, From.values(), parameters.textOrNull(READ_FROM), from));
+    static ReadContext of(QueryParameters parameters, @Nullable String consistency, @Nullable String from) {
+        return new ReadContext(
+                parseOption(CONSISTENCY, Consistency.values(), parameters.textOrNull(CONSISTENCY), consistency),
+                parseOption(READ_FROM, From.values(), parameters.textOrNull(READ_FROM), from));
     }
 
     /** Sets the header if the read is unconfirmed. Must be called before the response starts. */
-    static void tell(Reading reading, HttpServletResponse response) {
-        reading.unconfirmed().ifPresent(why -> response.setHeader(UNCONFIRMED, why));
+    static void setUnconfirmedHeader(ReadContext readContext, HttpServletResponse response) {
+        readContext.unconfirmed().ifPresent(reason -> response.setHeader(UNCONFIRMED, reason));
     }
 
     /** Parses one option. The first enum constant is the default. */
-    private static <E extends Enum<E>> E chosen(String field, E[] values, @Nullable String inQuery, @Nullable String inBody) {
+    private static <E extends Enum<E>> E parseOption(String field, E[] values, @Nullable String inQuery, @Nullable String inBody) {
         if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
-            throw Edge.invalid(field, "Invalid argument: " + field + " is '" + inQuery + "' in the query and '" + inBody + "' in the body");
+            throw RouteContext.invalid(field, "Invalid argument: " + field + " is '" + inQuery + "' in the query and '" + inBody + "' in the body");
         }
         String given = inQuery != null ? inQuery : inBody;
         if (given == null) return values[0];
         for (E value : values) {
-            if (word(value).equals(given)) return value;
+            if (optionValue(value).equals(given)) return value;
         }
-        String words = Stream.of(values).map(ReadOptions::word).collect(Collectors.joining(" or "));
-        throw Edge.invalid(field, "Invalid argument: " + field + " must be " + words + ", not '" + given + "'");
+        String allowed = Stream.of(values).map(ReadOptions::optionValue).collect(Collectors.joining(" or "));
+        throw RouteContext.invalid(field, "Invalid argument: " + field + " must be " + allowed + ", not '" + given + "'");
     }
 
-    private static String word(Enum<?> value) {
+    private static String optionValue(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -19,21 +19,21 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** Registers all endpoints, and gives each of them the part of the {@link Backend} that it uses. */
 @Configuration(proxyBeanMethods = false)
-@Import(UnbuiltController.class)
+@Import(UnsupportedRoutesController.class)
 public class Routes {
 
     /** The exact paths of the fast-path routes. */
-    public static final List<String> HOT = List.of("/search", "/search_binary", "/batch_search", "/batch_search_binary", "/add", "/upsert",
+    public static final List<String> FAST_PATHS = List.of("/search", "/search_binary", "/batch_search", "/batch_search_binary", "/add", "/upsert",
             "/add_records_binary", "/upsert_records_binary", "/add_binary_ids", "/upsert_binary", "/bulk_add_binary");
 
     @Bean
-    DatabaseController databaseController(Edge edge, Backend backend) {
-        return new DatabaseController(edge, backend.catalog());
+    DatabaseController databaseController(RouteContext routeContext, Backend backend) {
+        return new DatabaseController(routeContext, backend.catalog());
     }
 
     @Bean
-    CollectionController collectionController(Edge edge, Backend backend) {
-        return new CollectionController(edge, backend.catalog(), backend.reads(), backend.maintenance());
+    CollectionController collectionController(RouteContext routeContext, Backend backend) {
+        return new CollectionController(routeContext, backend.catalog(), backend.reads(), backend.maintenance());
     }
 
     @Bean
@@ -42,13 +42,13 @@ public class Routes {
     }
 
     @Bean
-    ReadController readController(Edge edge, Backend backend) {
-        return new ReadController(edge, backend.reads());
+    ReadController readController(RouteContext routeContext, Backend backend) {
+        return new ReadController(routeContext, backend.reads());
     }
 
     @Bean
-    MarkController markController(Edge edge, Backend backend) {
-        return new MarkController(edge, backend.catalog(), backend.writes(), backend.reads(), backend.maintenance());
+    TombstoneController markController(RouteContext routeContext, Backend backend) {
+        return new TombstoneController(routeContext, backend.catalog(), backend.writes(), backend.reads(), backend.maintenance());
     }
 
     @Bean
@@ -57,27 +57,27 @@ public class Routes {
     }
 
     @Bean
-    IndexController indexController(Edge edge, Backend backend) {
-        return new IndexController(edge, backend.maintenance());
+    IndexController indexController(RouteContext routeContext, Backend backend) {
+        return new IndexController(routeContext, backend.maintenance());
     }
 
     @Bean
-    SearchController searchController(Edge edge, Backend backend) {
-        return new SearchController(edge, backend.search(), backend.reads());
+    SearchController searchController(RouteContext routeContext, Backend backend) {
+        return new SearchController(routeContext, backend.search(), backend.reads());
     }
 
     @Bean
-    ServletContextInitializer hotServlets(Edge edge, Backend backend) {
-        Map<String, HttpServlet> servlets = new LinkedHashMap<>(new SearchServlets(backend.catalog(), backend.search()).all(edge));
-        servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(edge));
-        if (!servlets.keySet().equals(java.util.Set.copyOf(HOT))) throw new IllegalStateException("FAST_PATHS does not match the registered servlets");
+    ServletContextInitializer fastPathServlets(RouteContext routeContext, Backend backend) {
+        Map<String, HttpServlet> servlets = new LinkedHashMap<>(new SearchServlets(backend.catalog(), backend.search()).all(routeContext));
+        servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(routeContext));
+        if (!servlets.keySet().equals(java.util.Set.copyOf(FAST_PATHS))) throw new IllegalStateException("FAST_PATHS does not match the registered servlets");
         return context -> servlets.forEach((path, servlet) -> context.addServlet(path, servlet).addMapping(path));
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    WebMvcConfigurer jsonExchange(Edge edge) {
-        var exchange = new JsonExchange(edge);
+    WebMvcConfigurer jsonExchange(RouteContext routeContext) {
+        var exchange = new JsonExchange(routeContext);
         return new WebMvcConfigurer() {
             @Override
             public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
@@ -91,10 +91,10 @@ public class Routes {
 
             @Override
             public void extendHandlerExceptionResolvers(List<HandlerExceptionResolver> resolvers) {
-                var own = new ArrayList<>(resolvers);
+                var defaults = new ArrayList<>(resolvers);
                 resolvers.clear();
-                resolvers.add(new Failures());
-                resolvers.addAll(own);
+                resolvers.add(new ExceptionAdvice());
+                resolvers.addAll(defaults);
             }
         };
     }

@@ -13,7 +13,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.IndexMode;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -28,24 +28,24 @@ final class SearchController {
 
     private static final int MAX_RESULTS_DEFAULT = 1000;
 
-    private final Edge edge;
+    private final RouteContext context;
     private final SearchOperations searches;
     private final ReadOperations reads;
 
-    SearchController(Edge edge, SearchOperations searches, ReadOperations reads) {
-        this.edge = edge;
+    SearchController(RouteContext context, SearchOperations searches, ReadOperations reads) {
+        this.context = context;
         this.searches = searches;
         this.reads = reads;
     }
 
     @PostMapping("/search_range")
-    Envelope range(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope range(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         float[] vector = body.vector("vector");
         double threshold = body.real("threshold");
-        int k = edge.limits().topK("max_results", body.natural("max_results", MAX_RESULTS_DEFAULT));
+        int k = context.limits().topK("max_results", body.nonNegativeInt("max_results", MAX_RESULTS_DEFAULT));
         var query = new Query(vector, new Query.Options(k, false, 0, OptionalDouble.of(threshold)).where(SearchRequest.condition(body.textOrNull("where"))));
-        Hits hits = edge.timed("/search_range", name, k, () -> ResponseLimit.check(() -> searches.search(name, query, memory, reading, deadline))).hits();
+        Hits hits = context.timed("/search_range", name, k, () -> ResponseLimit.check(() -> searches.search(name, query, memory, readContext, deadline))).hits();
         var result = new TreeMap<String, @Nullable Object>();
         result.put("ids", hits.ids());
         result.put("distances", hits.scores());
@@ -53,19 +53,19 @@ final class SearchController {
     }
 
     @PostMapping("/search_profile")
-    Envelope profile(JsonObject body, RequestMemory memory, Reading reading, Deadline deadline) {
+    Envelope profile(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         float[] vector = body.vector("vector");
         Condition where = SearchRequest.condition(body.textOrNull("where"));
-        Query.Options options = new Query.Options(edge.limits().topK("k", body.natural("k", SearchRequest.K_DEFAULT)),
-                body.flag("return_fields", false), body.natural("nprobe", SearchRequest.BEAM_DEFAULT)).where(where);
+        Query.Options options = new Query.Options(context.limits().topK("k", body.nonNegativeInt("k", SearchRequest.K_DEFAULT)),
+                body.flag("return_fields", false), body.nonNegativeInt("nprobe", SearchRequest.BEAM_DEFAULT)).where(where);
         long start = System.nanoTime();
-        CollectionStats stats = reads.stats(name, false, reading, deadline);
-        long asked = System.nanoTime();
-        Integer matches = where == null ? null : count(name, where, memory, reading, deadline);
-        long counted = System.nanoTime();
-        Hits hits = ResponseLimit.check(() -> searches.search(name, new Query(vector, options), memory, reading, deadline)).hits();
-        long found = System.nanoTime();
+        CollectionStats stats = reads.stats(name, false, readContext, deadline);
+        long statsDone = System.nanoTime();
+        Integer matches = where == null ? null : count(name, where, memory, readContext, deadline);
+        long countDone = System.nanoTime();
+        Hits hits = ResponseLimit.check(() -> searches.search(name, new Query(vector, options), memory, readContext, deadline)).hits();
+        long searchDone = System.nanoTime();
 
         IndexMode mode = stats.info().indexMode() == null ? IndexMode.DEFAULT : stats.info().indexMode();
         var items = new TreeMap<String, @Nullable Object>();
@@ -76,20 +76,20 @@ final class SearchController {
         items.put("index", mode.text());
         TreeMap<String, @Nullable Object> profile = profile(stats, hits, where != null, matches);
         profile.put("filter_expression", where == null ? null : where.text());
-        profile.put("filter_us", where == null ? 0 : (counted - asked) / 1000);
-        profile.put("search_us", (found - counted) / 1000);
+        profile.put("filter_us", where == null ? 0 : (countDone - statsDone) / 1000);
+        profile.put("search_us", (searchDone - countDone) / 1000);
         profile.put("rerank_us", 0);
-        profile.put("total_us", (found - start) / 1000);
+        profile.put("total_us", (searchDone - start) / 1000);
         return Envelope.of(name).with("items", items).with("profile", profile);
     }
 
     /** Returns the number of rows that match the filter, or null if their ids exceed the memory budget. */
-    private @Nullable Integer count(CollectionName name, Condition where, RequestMemory memory, Reading reading, Deadline deadline) {
+    private @Nullable Integer count(CollectionName name, Condition where, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         try {
-            return reads.read(name, new RowSelection.Where(where), false, false, memory, reading, deadline).size();
-        } catch (LynseException refused) {
-            if (refused.error() instanceof LynseError.PayloadTooLarge || refused.error() instanceof LynseError.Overloaded) return null;
-            throw refused;
+            return reads.read(name, new RowSelection.Where(where), false, false, memory, readContext, deadline).size();
+        } catch (LynseException failed) {
+            if (failed.error() instanceof LynseError.PayloadTooLarge || failed.error() instanceof LynseError.Overloaded) return null;
+            throw failed;
         }
     }
 
@@ -103,11 +103,11 @@ final class SearchController {
         profile.put("query_kind", "vector");
         profile.put("vector_field", "default");
         IndexMode mode = stats.info().indexMode();
-        boolean walked = mode != null && mode.walksGraph();
-        profile.put("index_path", walked ? "ann_index" : filtered ? "flat_mmap_filtered" : "flat_mmap");
+        boolean usedGraph = mode != null && mode.usesGraph();
+        profile.put("index_path", usedGraph ? "ann_index" : filtered ? "flat_mmap_filtered" : "flat_mmap");
         profile.put("total_vectors", stats.rows());
         profile.put("filter_matches", matches);
-        profile.put("scanned_vectors", walked ? null : filtered ? matches : (Object) stats.live());
+        profile.put("scanned_vectors", usedGraph ? null : filtered ? matches : (Object) stats.live());
         profile.put("result_count", hits.size());
         return profile;
     }

@@ -1,13 +1,13 @@
 package io.lynse.http.route;
 
-import io.lynse.http.codec.BinaryBody;
+import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.Limits;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rounding the step to which scores are rounded, or 0 for no rounding
  */
-record SearchRequest(CollectionName name, Query query, double rounding, Reading reading) {
+record SearchRequest(CollectionName name, Query query, double rounding, ReadContext readContext) {
 
     static final int K_DEFAULT = 10;
     static final int BEAM_DEFAULT = 10;
@@ -39,13 +39,13 @@ record SearchRequest(CollectionName name, Query query, double rounding, Reading 
                 case "database_name" -> database = json.text();
                 case "collection_name" -> collection = json.text();
                 case "vector" -> vector = json.vector();
-                case "k" -> k = json.natural(K_DEFAULT);
-                case "nprobe" -> beam = json.natural(BEAM_DEFAULT);
+                case "k" -> k = json.nonNegativeInt(K_DEFAULT);
+                case "nprobe" -> beam = json.nonNegativeInt(BEAM_DEFAULT);
                 case "return_fields" -> withFields = json.flag(false);
                 case "approx" -> approx = json.flag(false);
                 case "eps" -> eps = json.real();
                 case "where" -> where = condition(json.textOrNull());
-                case "vector_field" -> refuseField(json.textOrNull());
+                case "vector_field" -> requireDefaultField(json.textOrNull());
                 case ReadOptions.CONSISTENCY -> consistency = json.textOrNull();
                 case ReadOptions.READ_FROM -> from = json.textOrNull();
                 default -> json.skip();
@@ -55,24 +55,24 @@ record SearchRequest(CollectionName name, Query query, double rounding, Reading 
         if (collection == null) throw json.missing("collection_name");
         if (vector == null) throw json.missing("vector");
         Query.Options options = new Query.Options(limits.topK("k", k), withFields, beam).where(where);
-        Reading reading = ReadOptions.of(parameters, consistency, from);
-        return new SearchRequest(new CollectionName(database, collection), new Query(vector, options), rounding(approx, eps), reading);
+        ReadContext readContext = ReadOptions.of(parameters, consistency, from);
+        return new SearchRequest(new CollectionName(database, collection), new Query(vector, options), rounding(approx, eps), readContext);
     }
 
     static SearchRequest read(QueryParameters parameters, ByteBuffer body, Limits limits) {
         CollectionName name = parameters.collection();
-        int dimension = parameters.natural("dim");
+        int dimension = parameters.nonNegativeInt("dim");
         Query.Options options = options(parameters, limits);
-        refuseField(parameters.textOrNull("vector_field"));
+        requireDefaultField(parameters.textOrNull("vector_field"));
         double rounding = rounding(parameters.flag("approx", false), parameters.real("eps", EPS_DEFAULT));
-        float[] vector = BinaryBody.vectors(body, "dim", 1, dimension, BinaryBody.encoding(parameters)).row(0);
+        float[] vector = BinaryRequest.vectors(body, "dim", 1, dimension, BinaryRequest.encoding(parameters)).row(0);
         return new SearchRequest(name, new Query(vector, options), rounding, ReadOptions.of(parameters, null, null));
     }
 
     /** Parses the options that single and batch searches share. */
     static Query.Options options(QueryParameters parameters, Limits limits) {
-        return new Query.Options(limits.topK("k", parameters.natural("k", K_DEFAULT)),
-                parameters.flag("return_fields", false), parameters.natural("nprobe", BEAM_DEFAULT)).where(condition(parameters.textOrNull("where")));
+        return new Query.Options(limits.topK("k", parameters.nonNegativeInt("k", K_DEFAULT)),
+                parameters.flag("return_fields", false), parameters.nonNegativeInt("nprobe", BEAM_DEFAULT)).where(condition(parameters.textOrNull("where")));
     }
 
     static @Nullable Condition condition(@Nullable String where) {
@@ -80,9 +80,9 @@ record SearchRequest(CollectionName name, Query query, double rounding, Reading 
     }
 
     /** Rejects any vector field except the default one. Named vector fields are not supported yet. */
-    static void refuseField(@Nullable String field) {
+    static void requireDefaultField(@Nullable String field) {
         if (field == null || field.equals("default")) return;
-        throw Edge.invalid("vector_field", "Invalid argument: vector field '" + field + "' does not exist (not supported yet: named vector fields)");
+        throw RouteContext.invalid("vector_field", "Invalid argument: vector field '" + field + "' does not exist (not supported yet: named vector fields)");
     }
 
     private static double rounding(boolean approx, double eps) {

@@ -2,7 +2,7 @@ package io.lynse.http.route;
 
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.WriteOperations;
-import io.lynse.http.codec.BinaryBody;
+import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.BodyFilter;
@@ -31,23 +31,23 @@ final class WriteServlets {
         this.writes = writes;
     }
 
-    Map<String, HotServlet> all(Edge edge) {
-        return Map.of("/add", new Json(edge, WriteKind.ADD), "/upsert", new Json(edge, WriteKind.UPSERT),
-                "/add_records_binary", new Records(edge, WriteKind.ADD, true), "/upsert_records_binary", new Records(edge, WriteKind.UPSERT, true),
-                "/add_binary_ids", new Records(edge, WriteKind.ADD, false), "/upsert_binary", new Records(edge, WriteKind.UPSERT, false),
-                "/bulk_add_binary", new Bulk(edge));
+    Map<String, FastPathServlet> all(RouteContext routeContext) {
+        return Map.of("/add", new Json(routeContext, WriteKind.ADD), "/upsert", new Json(routeContext, WriteKind.UPSERT),
+                "/add_records_binary", new Records(routeContext, WriteKind.ADD, true), "/upsert_records_binary", new Records(routeContext, WriteKind.UPSERT, true),
+                "/add_binary_ids", new Records(routeContext, WriteKind.ADD, false), "/upsert_binary", new Records(routeContext, WriteKind.UPSERT, false),
+                "/bulk_add_binary", new Bulk(routeContext));
     }
 
-    private final class Json extends HotServlet {
+    private final class Json extends FastPathServlet {
         private final WriteKind kind;
 
-        Json(Edge edge, WriteKind kind) {
-            super(edge);
+        Json(RouteContext routeContext, WriteKind kind) {
+            super(routeContext);
             this.kind = kind;
         }
 
         @Override
-        void answer(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
+        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
             JsonReader json = json(request);
             String database = null;
             String collection = null;
@@ -69,17 +69,17 @@ final class WriteServlets {
             if (ids == null) throw json.missing("ids");
             if (vectors == null) throw json.missing("vectors");
             var name = new CollectionName(database, collection);
-            edge().limits().batch("ids", ids.size());
-            if (ids.size() == 0) throw Edge.invalid("ids", "ids cannot be empty");
-            if (vectors.count() == 0) throw Edge.invalid("vectors", "vectors cannot be empty");
-            if (ids.size() != vectors.count()) throw Edge.invalid("ids", "ids length must match vectors length");
-            if (fields != null && fields.count() != vectors.count()) throw Edge.invalid("fields", "fields length must match vectors length");
+            routeContext().limits().batch("ids", ids.size());
+            if (ids.size() == 0) throw RouteContext.invalid("ids", "ids cannot be empty");
+            if (vectors.count() == 0) throw RouteContext.invalid("vectors", "vectors cannot be empty");
+            if (ids.size() != vectors.count()) throw RouteContext.invalid("ids", "ids length must match vectors length");
+            if (fields != null && fields.count() != vectors.count()) throw RouteContext.invalid("fields", "fields length must match vectors length");
             Ids written = write(name, kind, vectors, ids, fields == null ? FieldBlock.NONE : fields.block(), request, deadline);
             Envelope.of(name).with("ids", written).send(response, 64 + 12 * written.size());
         }
     }
 
-    private final class Records extends HotServlet {
+    private final class Records extends FastPathServlet {
         private final WriteKind kind;
         private final boolean alwaysIds;
 
@@ -88,40 +88,40 @@ final class WriteServlets {
          *
          * @param alwaysIds whether the route always returns ids and ignores {@code return_ids}
          */
-        Records(Edge edge, WriteKind kind, boolean alwaysIds) {
-            super(edge);
+        Records(RouteContext routeContext, WriteKind kind, boolean alwaysIds) {
+            super(routeContext);
             this.kind = kind;
             this.alwaysIds = alwaysIds;
         }
 
         @Override
-        void answer(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
+        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
             QueryParameters parameters = query(request);
             CollectionName name = parameters.collection();
-            int dimension = parameters.natural("dim");
-            int count = edge().limits().batch("n_vectors", parameters.natural("n_vectors"));
+            int dimension = parameters.nonNegativeInt("dim");
+            int count = routeContext().limits().batch("n_vectors", parameters.nonNegativeInt("n_vectors"));
             boolean returnIds = alwaysIds || parameters.flag("return_ids", true);
-            ElementType encoding = BinaryBody.encoding(parameters);
-            BinaryBody.Items items = BinaryBody.items(binary(request), count, dimension, encoding, parameters);
-            if (count == 0) throw Edge.invalid("ids", "ids cannot be empty");
+            ElementType encoding = BinaryRequest.encoding(parameters);
+            BinaryRequest.Items items = BinaryRequest.items(binary(request), count, dimension, encoding, parameters);
+            if (count == 0) throw RouteContext.invalid("ids", "ids cannot be empty");
             Ids written = write(name, kind, items.vectors(), items.ids(), items.fields(), request, deadline);
             sendIds(response, name, written, returnIds);
         }
     }
 
-    private final class Bulk extends HotServlet {
-        Bulk(Edge edge) {
-            super(edge);
+    private final class Bulk extends FastPathServlet {
+        Bulk(RouteContext routeContext) {
+            super(routeContext);
         }
 
         @Override
-        void answer(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
+        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
             QueryParameters parameters = query(request);
             CollectionName name = parameters.collection();
-            int dimension = parameters.natural("dim");
-            int count = edge().limits().batch("n_vectors", parameters.natural("n_vectors"));
+            int dimension = parameters.nonNegativeInt("dim");
+            int count = routeContext().limits().batch("n_vectors", parameters.nonNegativeInt("n_vectors"));
             boolean returnIds = parameters.flag("return_ids", false);
-            Vectors vectors = BinaryBody.vectors(binary(request), "n_vectors", count, dimension, BinaryBody.encoding(parameters));
+            Vectors vectors = BinaryRequest.vectors(binary(request), "n_vectors", count, dimension, BinaryRequest.encoding(parameters));
             Ids written;
             if (count == 0) {
                 catalog.describeCollection(name); // an empty request still fails if the collection does not exist
@@ -138,22 +138,22 @@ final class WriteServlets {
     private Ids write(CollectionName name, WriteKind kind, Vectors vectors, Ids ids, FieldBlock fields,
             HttpServletRequest request, Deadline deadline) {
         requireComponents(vectors);
-        RowId twice = DuplicateIds.find(ids);
-        if (twice != null) {
-            String what = kind == WriteKind.ADD ? "duplicate external id " : "duplicate id ";
-            throw Edge.invalid("ids", "Invalid argument: " + what + twice + " within the same insert batch");
+        RowId duplicate = DuplicateIds.find(ids);
+        if (duplicate != null) {
+            String prefix = kind == WriteKind.ADD ? "duplicate external id " : "duplicate id ";
+            throw RouteContext.invalid("ids", "Invalid argument: " + prefix + duplicate + " within the same insert batch");
         }
         return writes.write(name, new RowBatch(kind, vectors, ids, fields), IdempotencyHeader.key(request), BodyFilter.memory(request), deadline);
     }
 
     private static void requireComponents(Vectors vectors) {
-        if (vectors.dimension() == 0) throw Edge.invalid("vectors", "Invalid argument: vectors must have at least one component");
+        if (vectors.dimension() == 0) throw RouteContext.invalid("vectors", "Invalid argument: vectors must have at least one component");
     }
 
     private static void sendIds(HttpServletResponse response, CollectionName name, Ids written, boolean returnIds) throws IOException {
-        Envelope answer = Envelope.of(name);
-        if (returnIds) answer.with("ids", written);
-        else answer.with("n_vectors", written.size());
-        answer.send(response, 128 + (returnIds ? 12 * written.size() : 0));
+        Envelope envelope = Envelope.of(name);
+        if (returnIds) envelope.with("ids", written);
+        else envelope.with("n_vectors", written.size());
+        envelope.send(response, 128 + (returnIds ? 12 * written.size() : 0));
     }
 }

@@ -26,11 +26,11 @@ public final class Tls {
     public static final String BUNDLE = "node";
 
     private final @Nullable SslBundle bundle;
-    private final boolean certified;
+    private final boolean hasCertificate;
 
-    private Tls(@Nullable SslBundle bundle, boolean certified) {
+    private Tls(@Nullable SslBundle bundle, boolean hasCertificate) {
         this.bundle = bundle;
-        this.certified = certified;
+        this.hasCertificate = hasCertificate;
     }
 
     /**
@@ -50,10 +50,10 @@ public final class Tls {
             bundle.createSslContext(); // fail now instead of on first use
             return new Tls(bundle, files.certificate() != null);
         } catch (RuntimeException unusable) {
-            Throwable deepest = unusable;
-            while (deepest.getCause() != null) deepest = deepest.getCause();
-            String more = deepest == unusable ? "" : " (" + deepest.getMessage() + ")";
-            throw new IllegalArgumentException("--tls-certificate, --tls-private-key and --tls-authority must be readable, matching PEM files: " + unusable.getMessage() + more, unusable);
+            Throwable rootCause = unusable;
+            while (rootCause.getCause() != null) rootCause = rootCause.getCause();
+            String detail = rootCause == unusable ? "" : " (" + rootCause.getMessage() + ")";
+            throw new IllegalArgumentException("--tls-certificate, --tls-private-key and --tls-authority must be readable, matching PEM files: " + unusable.getMessage() + detail, unusable);
         }
     }
 
@@ -73,13 +73,13 @@ public final class Tls {
     }
 
     /** Returns whether this process has a certificate. If it does, all nodes of the cluster must have one. */
-    public boolean certified() {
-        return certified;
+    public boolean hasCertificate() {
+        return hasCertificate;
     }
 
     /** Returns the credentials for this process's gRPC port. */
     public ServerCredentials server() {
-        if (bundle == null || !certified) return InsecureServerCredentials.create();
+        if (bundle == null || !hasCertificate) return InsecureServerCredentials.create();
         return TlsServerCredentials.newBuilder().keyManager(bundle.getManagers().getKeyManagers()).build();
     }
 
@@ -93,8 +93,8 @@ public final class Tls {
     public SSLContext context() {
         try {
             return bundle == null ? SSLContext.getDefault() : bundle.createSslContext();
-        } catch (NoSuchAlgorithmException none) {
-            throw new IllegalStateException("This JVM has no default TLS context", none);
+        } catch (NoSuchAlgorithmException unsupported) {
+            throw new IllegalStateException("This JVM has no default TLS context", unsupported);
         }
     }
 

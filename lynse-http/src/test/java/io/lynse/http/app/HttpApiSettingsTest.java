@@ -37,7 +37,7 @@ class HttpApiSettingsTest {
     }
 
     @Test
-    void refusesLimitsThatCannotBe() {
+    void rejectsInvalidLimits() {
         assertThatThrownBy(() -> bind(Map.of("lynse.http.json-limit", "0"))).hasStackTraceContaining("body limits must be above 0");
         assertThatThrownBy(() -> bind(Map.of("lynse.http.payload-limit", "3GB"))).hasStackTraceContaining("below 2 GB");
         assertThatThrownBy(() -> bind(Map.of("lynse.http.max-top-k", "-1"))).hasStackTraceContaining("must not be negative");
@@ -45,7 +45,7 @@ class HttpApiSettingsTest {
     }
 
     @Test
-    void takesOtherBudgetsButNoneOfNothing() {
+    void acceptsCustomBudgetsButNotZero() {
         HttpApiSettings settings = bind(Map.of("lynse.http.request-memory", "2GB", "lynse.http.request-heap", "100MB"));
         assertThat(settings.requestMemoryBytes()).isEqualTo(2L << 30);
         assertThat(settings.requestHeapBytes()).isEqualTo(100L << 20);

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 class ServeCommandTest {
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Command(name = "serve")
     static final class Serve implements Callable<Integer> {
@@ -74,22 +74,22 @@ class ServeCommandTest {
 
     /** With the JDK's default, other nodes would find a restarted node up to 10 s later. */
     @Test
-    void believesForASecondThatANameIsUnknown() {
+    void cachesFailedDnsLookupsForOneSecond() {
         run(List.of(), Map.of());
         assertThat(Security.getProperty("networkaddress.cache.negative.ttl")).isEqualTo("1");
     }
 
     @Test
-    void takesFlagsWithBlankOrEqualsSign() {
+    void acceptsFlagsWithSpaceOrEqualsSign() {
         var properties = run(List.of("--port", "1", "--host=::1", "--root", "/r", "--no-audit-log", "--api-key=k"), Map.of()).command().properties;
         assertThat(properties).contains(entry("server.port", 1), entry("server.address", "::1"), entry("lynse.data-dir", "/r"),
                 entry("lynse.http.audit-log", false), entry("lynse.http.api-key", "k"));
     }
 
     @Test
-    void takesOtherKeysByFlagEnvironmentAndFile() throws IOException {
+    void readsAcceptedKeysFromFlagEnvironmentAndFile() throws IOException {
         List<String> key = List.of("--api-key=k");
-        Path file = Files.writeString(folder.resolve("k.json"), "{\"api_key\": \"k\", \"accepted_api_keys\": [\"a\", \"b\"]}");
+        Path file = Files.writeString(directory.resolve("k.json"), "{\"api_key\": \"k\", \"accepted_api_keys\": [\"a\", \"b\"]}");
         assertThat(run(List.of("--api-key=k", "--accepted-api-keys=a,b"), Map.of()).command().properties).containsEntry("lynse.http.accepted-api-keys", List.of("a", "b"));
         assertThat(run(key, Map.of("LYNSE_ACCEPTED_API_KEYS", "a,b")).command().properties).containsEntry("lynse.http.accepted-api-keys", List.of("a", "b"));
         assertThat(run(List.of("--config", file.toString()), Map.of()).command().properties).containsEntry("lynse.http.accepted-api-keys", List.of("a", "b"));
@@ -98,7 +98,7 @@ class ServeCommandTest {
 
     @Test
     void prefersFlagThenEnvironmentThenFileThenDefault() throws IOException {
-        Path file = Files.writeString(folder.resolve("a.json"), """
+        Path file = Files.writeString(directory.resolve("a.json"), """
                 {"port": 4, "host": "h4", "data_dir": "d4", "json_limit_mb": 4, "own": "file",
                  "server": {"port": 3, "host": "h3", "data_dir": "d3"}, "cluster_config": "for the other role", "require_witness": false}""");
         var command = run(List.of("--port=1", "--config", file.toString()), Map.of("LYNSE_PORT", "2", "LYNSE_HOST", "h2", "LYNSE_API_KEY", "")).command();
@@ -110,14 +110,14 @@ class ServeCommandTest {
 
     @Test
     void ignoresAShardOnlyKeyInASharedFile() throws IOException {
-        Path file = Files.writeString(folder.resolve("shared.ini"), "port = 4\nadopt_copy = true\n");
+        Path file = Files.writeString(directory.resolve("shared.ini"), "port = 4\nadopt_copy = true\n");
         var command = run(List.of("--config", file.toString()), Map.of()).command();
         assertThat(command.properties).containsEntry("server.port", 4).doesNotContainKey("lynse.adopt-copy");
     }
 
     @Test
     void readsIniFiles() throws IOException {
-        Path file = Files.writeString(folder.resolve("a.ini"), """
+        Path file = Files.writeString(directory.resolve("a.ini"), """
                 ; a comment
                 [other]
                 port = 9
@@ -140,7 +140,7 @@ class ServeCommandTest {
                 "B.JSON", "{\"api_key\": \"clé\"}");
         for (var sample : files.entrySet()) {
             String text = (byteOrderMark ? "\uFEFF" : "") + sample.getValue();
-            Run run = run(List.of("--config=" + Files.writeString(folder.resolve(sample.getKey()), text, charset)), Map.of());
+            Run run = run(List.of("--config=" + Files.writeString(directory.resolve(sample.getKey()), text, charset)), Map.of());
             assertThat(run.error()).isEmpty();
             assertThat(run.command().properties).containsEntry("lynse.http.api-key", "clé");
         }
@@ -163,7 +163,7 @@ class ServeCommandTest {
             a.json | {"port": 1,~"port": 2} | 0 | duplicate key 'port' on line 2
             """)
     void reportsMistakesInAFile(String name, String lines, int exitCode, String message) throws IOException {
-        Path file = Files.writeString(folder.resolve(name), lines.replace('~', '\n'), StandardCharsets.ISO_8859_1);
+        Path file = Files.writeString(directory.resolve(name), lines.replace('~', '\n'), StandardCharsets.ISO_8859_1);
         Run run = run(List.of("--config=" + file), Map.of());
         assertThat(run.error()).contains(file.toString(), message);
         assertThat(run.code()).isEqualTo(exitCode);
@@ -201,7 +201,7 @@ class ServeCommandTest {
     }
 
     @Test
-    void takesTheSecondNameOfAVariable() {
+    void readsAlternativeEnvironmentVariables() {
         assertThat(run(List.of(), Map.of("PORT", "8", "LYNSE_ROOT", "r")).command().properties).contains(entry("server.port", 8), entry("lynse.data-dir", "r"));
         assertThat(run(List.of(), Map.of("PORT", "8", "LYNSE_PORT", "9")).command().properties).contains(entry("server.port", 9));
     }
@@ -211,7 +211,7 @@ class ServeCommandTest {
         "--port | Missing required parameter", "--max-top-k=-1 | --max-top-k must be at least 0: -1", "--role=both | --role must be single or coordinator: both",
         "--request-timeout-secs=0 | --request-timeout-secs must be above 0", "--log-level=loud | --log-level must be", "--tls-private-key=key.pem | --tls-certificate and --tls-private-key must be set together",
         "--tls-authority=none.pem | --tls-authority must be readable, matching PEM files", "stray | Unmatched argument"})
-    void refusesAWrongFlagInOneLine(String arg, String reason) {
+    void rejectsInvalidFlagWithoutStackTrace(String arg, String reason) {
         Run run = run(List.of(arg), Map.of());
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.error()).contains(reason).startsWith("serve: ").doesNotContain("\tat ").contains("--help");
@@ -219,15 +219,15 @@ class ServeCommandTest {
     }
 
     @Test
-    void saysWhereAWrongValueCameFrom() throws IOException {
+    void reportsSourceOfInvalidValue() throws IOException {
         assertThat(run(List.of(), Map.of("LYNSE_PORT", "x")).error()).contains("environment variable LYNSE_PORT").contains("'x'");
-        Path file = Files.writeString(folder.resolve("b.json"), "{\"server\": {\"json_limit_mb\": \"much\"}}");
+        Path file = Files.writeString(directory.resolve("b.json"), "{\"server\": {\"json_limit_mb\": \"much\"}}");
         assertThat(run(List.of("--config", file.toString()), Map.of()).error()).contains(file.toString()).contains("key 'json_limit_mb'").contains("'much'");
     }
 
     @Test
-    void refusesABrokenFileByName() throws IOException {
-        Path file = folder.resolve("c.json");
+    void rejectsMalformedFileAndNamesIt() throws IOException {
+        Path file = directory.resolve("c.json");
         assertThat(run(List.of("--config", file.toString()), Map.of()).error()).contains(file.toString()).contains("does not exist");
         Files.writeString(file, "{\"port\":");
         assertThat(run(List.of("--config", file.toString()), Map.of()).error()).contains(file.toString()).contains("is not JSON");
@@ -235,7 +235,7 @@ class ServeCommandTest {
         assertThat(run(List.of("--config", file.toString()), Map.of()).error()).contains("must hold a JSON object");
         Files.writeString(file, "{\"prot\": 1}");
         assertThat(run(List.of("--config", file.toString()), Map.of()).error()).contains("unknown key 'prot'");
-        Path ini = Files.writeString(folder.resolve("c.ini"), "[server]\nport\n");
+        Path ini = Files.writeString(directory.resolve("c.ini"), "[server]\nport\n");
         assertThat(run(List.of("--config", ini.toString()), Map.of()).error()).contains(ini + ", line 2: expected key = value");
     }
 

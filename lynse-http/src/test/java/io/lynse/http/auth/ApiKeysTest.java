@@ -8,23 +8,23 @@ import org.junit.jupiter.api.Test;
 
 class ApiKeysTest {
 
-    private static final ApiKeys CHANGING = new ApiKeys("old", List.of("new", "", " next "));
+    private static final ApiKeys ROTATING = new ApiKeys("old", List.of("new", "", " next "));
 
     @Test
-    void letsInWhoBringsAnyOfThem() {
-        assertThat(List.of("old", "new", "next")).allMatch(CHANGING::letIn);
-        assertThat(List.of("", " ", "ol", "olds", "old,new", "Old")).noneMatch(CHANGING::letIn);
-        assertThat(CHANGING.letIn(null)).isFalse();
+    void acceptsAnyConfiguredKey() {
+        assertThat(List.of("old", "new", "next")).allMatch(ROTATING::accepts);
+        assertThat(List.of("", " ", "ol", "olds", "old,new", "Old")).noneMatch(ROTATING::accepts);
+        assertThat(ROTATING.accepts(null)).isFalse();
     }
 
     @Test
-    void isOpenWithoutAKeyAndThenHasNoOthers() {
-        assertThat(ApiKeys.of("").letIn(null)).isTrue();
+    void withoutKeyAcceptsEveryCallerAndRejectsAdditionalKeys() {
+        assertThat(ApiKeys.of("").accepts(null)).isTrue();
         assertThatThrownBy(() -> new ApiKeys(null, List.of("new"))).hasMessageContaining("require an API key").hasMessageNotContaining("new");
     }
 
     @Test
-    void neverShowsOne() {
-        assertThat(CHANGING.toString()).isEqualTo("set, 2 more accepted");
+    void toStringRevealsNoKey() {
+        assertThat(ROTATING.toString()).isEqualTo("set, 2 more accepted");
     }
 }

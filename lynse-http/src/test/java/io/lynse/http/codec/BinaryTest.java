@@ -54,9 +54,9 @@ class BinaryTest {
 
     @Test
     void readsHalfFloats() {
-        Vectors vectors = BinaryBody.vectors(bytes("003C 0040"), "dim", 1, 2, ElementType.FLOAT16);
+        Vectors vectors = BinaryRequest.vectors(bytes("003C 0040"), "dim", 1, 2, ElementType.FLOAT16);
         assertThat(vectors.row(0)).containsExactly(1, 2);
-        assertThat(BinaryBody.widened(vectors, RequestMemory.unbounded())).isEqualTo(Vectors.of(new float[] {1, 2}));
+        assertThat(BinaryRequest.widened(vectors, RequestMemory.unbounded())).isEqualTo(Vectors.of(new float[] {1, 2}));
     }
 
     @ParameterizedTest(name = "{3}")
@@ -76,56 +76,56 @@ class BinaryTest {
         "0000803F00000040 4C44424631 01000000 00 00 | 1 | ids_encoding=range&ids_start=1 | 1 bytes left over",
         "0000803F00000040 4C44424631 01000000 01 01000000 01000000FF 00 | 1 | ids_encoding=range&ids_start=1 | invalid UTF-8",
         "0000803F00000040 4C44424631 01000000 01 FFFFFFFF | 1 | ids_encoding=range&ids_start=1 | the payload ends early"})
-    void refusesAPayload(String hex, int count, String query, String reason) {
-        assertThatThrownBy(() -> items(hex, count, query)).isInstanceOfSatisfying(LynseException.class, refused -> {
-            assertThat(refused.error()).isInstanceOf(LynseError.InvalidArgument.class);
-            assertThat(refused.error().message()).contains(reason);
+    void rejectsMalformedPayload(String hex, int count, String query, String reason) {
+        assertThatThrownBy(() -> items(hex, count, query)).isInstanceOfSatisfying(LynseException.class, rejected -> {
+            assertThat(rejected.error()).isInstanceOf(LynseError.InvalidArgument.class);
+            assertThat(rejected.error().message()).contains(reason);
         });
     }
 
     @Test
-    void refusesABodyOfAnotherLength() {
-        assertThatThrownBy(() -> BinaryBody.vectors(bytes("0000803F"), "dim", 1, 2, ElementType.FLOAT32)).hasMessage("Expected 8 bytes, got 4");
-        assertThatThrownBy(() -> BinaryBody.vectors(bytes(VECTORS), "dim", 1, 2, ElementType.FLOAT32)).hasMessage("Expected 8 bytes, got 16");
-        assertThatThrownBy(() -> BinaryBody.vectors(bytes(VECTORS), "n_vectors", Integer.MAX_VALUE, Integer.MAX_VALUE, ElementType.FLOAT32)).isInstanceOf(LynseException.class);
+    void rejectsBodyOfWrongLength() {
+        assertThatThrownBy(() -> BinaryRequest.vectors(bytes("0000803F"), "dim", 1, 2, ElementType.FLOAT32)).hasMessage("Expected 8 bytes, got 4");
+        assertThatThrownBy(() -> BinaryRequest.vectors(bytes(VECTORS), "dim", 1, 2, ElementType.FLOAT32)).hasMessage("Expected 8 bytes, got 16");
+        assertThatThrownBy(() -> BinaryRequest.vectors(bytes(VECTORS), "n_vectors", Integer.MAX_VALUE, Integer.MAX_VALUE, ElementType.FLOAT32)).isInstanceOf(LynseException.class);
     }
 
     @Test
     void writesASearchBlock() {
         var hits = new Hits(Ids.of(3, 258), new float[] {1, 0.5f}, FieldBlock.of(Arrays.asList(Fields.of(Map.of("a", 1L)), null)));
-        assertThat(hex(BinaryAnswer.hits(hits, false, out()).toBytes())).isEqualTo(clean("02000000 0300000000000000 0201000000000000 0000803F 0000003F 00000000"));
-        assertThat(hex(BinaryAnswer.hits(hits, true, out()).toBytes())).isEqualTo(clean("02000000 0300000000000000 0201000000000000 0000803F 0000003F 0C000000"
+        assertThat(hex(BinaryResponse.hits(hits, false, out()).toBytes())).isEqualTo(clean("02000000 0300000000000000 0201000000000000 0000803F 0000003F 00000000"));
+        assertThat(hex(BinaryResponse.hits(hits, true, out()).toBytes())).isEqualTo(clean("02000000 0300000000000000 0201000000000000 0000803F 0000003F 0C000000"
                 + HexFormat.of().formatHex("[{\"a\":1},{}]".getBytes(java.nio.charset.StandardCharsets.UTF_8))));
     }
 
     @Test
     void writesEightZeroBytesForNoHits() {
-        assertThat(BinaryAnswer.hits(Hits.NONE, true, out()).toBytes()).isEqualTo(new byte[8]);
+        assertThat(BinaryResponse.hits(Hits.NONE, true, out()).toBytes()).isEqualTo(new byte[8]);
     }
 
     @Test
     void writesABatchAsBlocksBackToBack() {
         var one = new Hits(Ids.of(1), new float[] {2}, FieldBlock.NONE);
-        assertThat(hex(BinaryAnswer.batch(List.of(one, Hits.NONE), false, out()).toBytes()))
+        assertThat(hex(BinaryResponse.batch(List.of(one, Hits.NONE), false, out()).toBytes()))
                 .isEqualTo(clean("02000000  01000000 0100000000000000 00000040 00000000  00000000 00000000"));
-        assertThat(BinaryAnswer.batch(List.of(), false, out()).toBytes()).isEqualTo(new byte[4]);
+        assertThat(BinaryResponse.batch(List.of(), false, out()).toBytes()).isEqualTo(new byte[4]);
     }
 
     @Test
     void writesRows() {
         var rows = new Rows(Ids.of(9), Vectors.of(new float[] {1, 2}), FieldBlock.NONE, new OrderStamp[] {new OrderStamp(1, 0)});
-        assertThat(hex(BinaryAnswer.rows(rows, out()).toBytes())).isEqualTo(clean("01000000 02000000 0000803F 00000040 0900000000000000 04000000 5B7B7D5D"));
+        assertThat(hex(BinaryResponse.rows(rows, out()).toBytes())).isEqualTo(clean("01000000 02000000 0000803F 00000040 0900000000000000 04000000 5B7B7D5D"));
     }
 
     @Test
-    void refusesToNameATextIdByANumber() {
+    void rejectsStringIdsInBinaryResponse() {
         var hits = new Hits(Ids.of(List.of(RowId.of("a"))), new float[] {1}, FieldBlock.NONE);
-        assertThatThrownBy(() -> BinaryAnswer.hits(hits, false, out()))
-                .isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(() -> BinaryResponse.hits(hits, false, out()))
+                .isInstanceOfSatisfying(LynseException.class, rejected -> assertThat(rejected.error()).isInstanceOf(LynseError.Conflict.class));
     }
 
-    private static BinaryBody.Items items(String hex, int count, String query) {
-        return BinaryBody.items(bytes(hex), count, 2, ElementType.FLOAT32, new QueryParameters(query));
+    private static BinaryRequest.Items items(String hex, int count, String query) {
+        return BinaryRequest.items(bytes(hex), count, 2, ElementType.FLOAT32, new QueryParameters(query));
     }
 
     private static ByteBuffer bytes(String hex) {

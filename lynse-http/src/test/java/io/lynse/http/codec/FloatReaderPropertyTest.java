@@ -44,16 +44,16 @@ class FloatReaderPropertyTest {
         while (true) {
             float f = Float.intBitsToFloat(random.nextInt());
             if (!Float.isFinite(f) || Math.abs(f) == Float.MAX_VALUE) continue;
-            double middle = ((double) f + (double) Math.nextUp(f)) / 2;
+            double midpoint = ((double) f + (double) Math.nextUp(f)) / 2;
             String text = switch (round % 12) {
                 case 0 -> Float.toString(f);
                 case 1 -> Double.toString(f);
                 case 2 -> "0." + random.nextInt(1_000_000);
                 case 3 -> "%.6f".formatted(random.nextGaussian() / 20);
-                case 4 -> new BigDecimal(middle).toString();
-                case 5 -> new BigDecimal(middle).add(new BigDecimal(random.nextBoolean() ? "1e-60" : "-1e-60")).toString();
+                case 4 -> new BigDecimal(midpoint).toString();
+                case 5 -> new BigDecimal(midpoint).add(new BigDecimal(random.nextBoolean() ? "1e-60" : "-1e-60")).toString();
                 case 6 -> random.nextLong() + (random.nextBoolean() ? "e" + (random.nextInt(80) - 60) : "." + random.nextInt(1 << 30));
-                case 7 -> Double.toString(Math.nextAfter(middle, random.nextBoolean() ? 9e99 : -9e99));
+                case 7 -> Double.toString(Math.nextAfter(midpoint, random.nextBoolean() ? 9e99 : -9e99));
                 case 8 -> Long.toString((1L << 24 | random.nextInt(1 << 24)) << random.nextInt(20)) + (random.nextBoolean() ? "" : ".0");
                 // Exact midpoints of floats below 1, in their shortest form. The fast path must detect that it cannot round them.
                 case 9 -> new BigDecimal(((1 << 24) + 2 * random.nextInt(1 << 22) + 1) / (double) (1L << 25 + random.nextInt(8))).toPlainString();
@@ -67,14 +67,14 @@ class FloatReaderPropertyTest {
     @ParameterizedTest
     @ValueSource(strings = {"1e39", "-1e39", "3.4028236e38", "1" + "000000000000000000000000000000000000000", "NaN", "Infinity", "-Infinity", "null", "\"1.5\"", "true",
         "01", "-01", "1.", "1.e3", ".5", "+1", "-", "1e", "1e+", "0x1", "1f", "1 2", "[1]", "{}", ""})
-    void refusesWhatIsNoFiniteJsonNumber(String text) {
-        assertThatThrownBy(() -> read("1," + text + "]")).isInstanceOf(TextRefusal.class).hasMessageStartingWith("Json deserialize error: vector[");
+    void rejectsAnythingButFiniteJsonNumbers(String text) {
+        assertThatThrownBy(() -> read("1," + text + "]")).isInstanceOf(PlainTextRejection.class).hasMessageStartingWith("Json deserialize error: vector[");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "1,", "1,2", "-", "1.5e"})
-    void refusesABodyThatEndsEarly(String text) {
-        assertThatThrownBy(() -> read(text)).isInstanceOf(TextRefusal.class);
+    void rejectsTruncatedBody(String text) {
+        assertThatThrownBy(() -> read(text)).isInstanceOf(PlainTextRejection.class);
     }
 
     @Test
@@ -93,18 +93,18 @@ class FloatReaderPropertyTest {
     }
 
     @Test
-    void refusesANumberLongerThanTheWindowGuarantees() {
+    void rejectsNumberLongerThanLimit() {
         String number = "0." + "1".repeat(80_000);
-        assertThatThrownBy(() -> read(number + "]")).isInstanceOf(TextRefusal.class).hasMessageContaining("longer than 1024 characters");
+        assertThatThrownBy(() -> read(number + "]")).isInstanceOf(PlainTextRejection.class).hasMessageContaining("longer than 1024 characters");
     }
 
     private static float[] read(String text) {
         return read(text, text.length());
     }
 
-    private static float[] read(String text, long announced) {
+    private static float[] read(String text, long contentLength) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        var reader = new FloatReader(new JsonInput(new ByteArrayInputStream(bytes), announced, RequestMemory.unbounded()), 16);
+        var reader = new FloatReader(new JsonInput(new ByteArrayInputStream(bytes), contentLength, RequestMemory.unbounded()), 16);
         int count = reader.read("vector");
         return java.util.Arrays.copyOf(reader.elements(), count);
     }

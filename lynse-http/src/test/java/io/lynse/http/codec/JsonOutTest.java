@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 class JsonOutTest {
 
     @Test
-    void escapesWhatJsonDemandsAndLeavesTheRest() {
+    void escapesOnlyWhatJsonRequires() {
         String text = "a\"b\\c\n\r\t\u0000\u001f\u007f é€😀\u2028";
         String json = print(text);
         assertThat(json).startsWith("\"a\\\"b\\\\c\\n\\r\\t\\u0000\\u001f");
@@ -29,7 +29,7 @@ class JsonOutTest {
     }
 
     @Test
-    void printsAnyTextSoThatItReadsBack() {
+    void roundTripsAnyString() {
         var random = new Random(11);
         for (int i = 0; i < 2_000; i++) {
             var text = new StringBuilder();
@@ -51,7 +51,7 @@ class JsonOutTest {
     }
 
     @Test
-    void printsWhatIsNotFiniteAsNull() {
+    void printsNonFiniteNumbersAsNull() {
         assertThat(print(new float[] {Float.NaN, 1, Float.POSITIVE_INFINITY})).isEqualTo("[null,1.0,null]");
         assertThat(print(Arrays.asList(Double.NaN, Double.NEGATIVE_INFINITY, 0.5))).isEqualTo("[null,null,0.5]");
     }
@@ -73,14 +73,14 @@ class JsonOutTest {
     }
 
     @Test
-    void printsFieldsOfRowsWithAbsentOnesEmpty() {
+    void printsAbsentFieldsAsEmptyObjects() {
         var block = FieldBlock.of(Arrays.asList(Fields.of(Map.of("a", 1L)), null));
         assertThat(new String(new JsonOut(0).fields(block, 2).toBytes(), StandardCharsets.UTF_8)).isEqualTo("[{\"a\":1},{}]");
         assertThat(new String(new JsonOut(0).fields(FieldBlock.NONE, 2).toBytes(), StandardCharsets.UTF_8)).isEqualTo("[{},{}]");
     }
 
     @Test
-    void refusesWhatIsNoJsonValue() {
+    void rejectsUnsupportedType() {
         assertThatThrownBy(() -> print(new Object())).isInstanceOf(IllegalArgumentException.class);
     }
 

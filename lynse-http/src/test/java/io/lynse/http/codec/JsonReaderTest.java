@@ -53,13 +53,13 @@ class JsonReaderTest {
     }
 
     @Test
-    void readsTheSameWhateverPiecesTheBodyArrivesIn() {
+    void resultDoesNotDependOnReadSizes() {
         String rows = "[0.25,1.5,-3e2]," + "[1,2,3],".repeat(20_000) + "[4,5,6]";
         String body = "{\"database_name\":\"d\",\"vectors\":[" + rows + "],\"ids\":[1],\"fields\":[{\"t\":\"" + "é".repeat(40_000) + "\"}]}";
         Write whole = Write.read(body);
         for (int piece : new int[] {1, 7, 1023, 65_536}) {
-            for (long announced : new long[] {-1, body.getBytes(StandardCharsets.UTF_8).length}) {
-                Write pieces = Write.read(new InPieces(body, piece), announced);
+            for (long contentLength : new long[] {-1, body.getBytes(StandardCharsets.UTF_8).length}) {
+                Write pieces = Write.read(new ChunkedInput(body, piece), contentLength);
                 assertThat(pieces.vectors()).as("pieces of %d", piece).isEqualTo(whole.vectors());
                 assertThat(pieces.fields()).as("pieces of %d", piece).isEqualTo(whole.fields());
             }
@@ -82,7 +82,7 @@ class JsonReaderTest {
                 .containsEntry("s", "😀").containsEntry("list", List.of(1L, List.of(2L, Map.of("x", "y")))).containsEntry("o", Map.of("a", Map.of()));
     }
 
-    static final List<Arguments> REFUSED = List.of(
+    static final List<Arguments> REJECTED = List.of(
             arguments("", "EOF while parsing a value at line 1 column 0"),
             arguments("   ", "EOF while parsing a value"),
             arguments("nul", ""),
@@ -118,26 +118,26 @@ class JsonReaderTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("REJECTED")
-    void refuses(String body, String reason) {
-        assertThatThrownBy(() -> Write.read(body)).isInstanceOfSatisfying(TextRefusal.class, refusal -> {
-            assertThat(refusal.status()).isEqualTo(400);
-            assertThat(refusal.text()).startsWith("Json deserialize error: ").contains(reason).containsPattern(" at line \\d+ column \\d+");
+    void rejects(String body, String reason) {
+        assertThatThrownBy(() -> Write.read(body)).isInstanceOfSatisfying(PlainTextRejection.class, rejection -> {
+            assertThat(rejection.status()).isEqualTo(400);
+            assertThat(rejection.text()).startsWith("Json deserialize error: ").contains(reason).containsPattern(" at line \\d+ column \\d+");
         });
     }
 
     @Test
-    void namesThePlaceInTheBody() {
+    void reportsLineAndColumn() {
         assertThatThrownBy(() -> Write.read("{\"database_name\":\"d\",\n \"vectors\":[[1,null]]}"))
                 .hasMessageEndingWith("at line 2 column 15");
     }
 
     @Test
-    void refusesRowsOfDifferentLength() {
+    void rejectsRowsOfDifferentDimension() {
         assertThatThrownBy(() -> Write.read("{\"vectors\":[[1,2],[3]]}")).isInstanceOf(LynseException.class).hasMessage("mixed");
     }
 
     @Test
-    void refusesAnEmptyTextId() {
+    void rejectsEmptyStringId() {
         assertThatThrownBy(() -> Write.read("{\"ids\":[\"\"]}")).isInstanceOf(LynseException.class).hasMessageContaining("string IDs cannot be empty");
     }
 
@@ -160,7 +160,7 @@ class JsonReaderTest {
                     case "vectors" -> vectors = json.vectors("mixed");
                     case "ids" -> ids = json.ids();
                     case "fields" -> fields = Objects.requireNonNull(json.fields());
-                    case "k" -> json.natural(10);
+                    case "k" -> json.nonNegativeInt(10);
                     default -> json.skip();
                 }
             }
@@ -169,10 +169,10 @@ class JsonReaderTest {
     }
 
     /** Returns at most the given number of bytes per read, as a network would. */
-    private static final class InPieces extends FilterInputStream {
+    private static final class ChunkedInput extends FilterInputStream {
         private final int piece;
 
-        InPieces(String body, int piece) {
+        ChunkedInput(String body, int piece) {
             super(new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)));
             this.piece = piece;
         }

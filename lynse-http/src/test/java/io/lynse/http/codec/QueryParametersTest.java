@@ -14,7 +14,7 @@ class QueryParametersTest {
     @Test
     void decodesNamesAndValues() {
         var parameters = new QueryParameters("a=1&b=x%20y%3D%26+z&c&&d=&%65=f");
-        assertThat(parameters.natural("a")).isEqualTo(1);
+        assertThat(parameters.nonNegativeInt("a")).isEqualTo(1);
         assertThat(parameters.text("b")).isEqualTo("x y=& z");
         assertThat(parameters.text("c")).isEmpty();
         assertThat(parameters.text("d")).isEmpty();
@@ -30,27 +30,27 @@ class QueryParametersTest {
     }
 
     @Test
-    void saysWhichParameterIsMissing() {
-        assertThatThrownBy(() -> new QueryParameters("a=1").natural("dim")).hasMessage("Query deserialize error: missing field `dim`");
+    void namesMissingParameter() {
+        assertThatThrownBy(() -> new QueryParameters("a=1").nonNegativeInt("dim")).hasMessage("Query deserialize error: missing field `dim`");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"True", "1", "", "yes"})
-    void takesOnlyTrueAndFalseForAFlag(String value) {
+    void acceptsOnlyTrueAndFalseForFlag(String value) {
         assertThatThrownBy(() -> new QueryParameters("f=" + value).flag("f", false)).hasMessageContaining("provided string was not `true` or `false`");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "1.5", "x", "", "9223372036854775808", "-0"})
-    void takesOnlyNaturalNumbers(String value) {
-        assertThatThrownBy(() -> new QueryParameters("n=" + value).natural("n")).isInstanceOf(TextRefusal.class).hasMessageContaining("n: ");
+    void acceptsOnlyNonNegativeIntegers(String value) {
+        assertThatThrownBy(() -> new QueryParameters("n=" + value).nonNegativeInt("n")).isInstanceOf(PlainTextRejection.class).hasMessageContaining("n: ");
     }
 
     @Test
-    void refusesBrokenEncoding() {
-        assertThatThrownBy(() -> new QueryParameters("a=%zz")).isInstanceOf(TextRefusal.class);
-        assertThatThrownBy(() -> new QueryParameters("a=%4")).isInstanceOf(TextRefusal.class);
-        assertThatThrownBy(() -> new QueryParameters("a=%4z")).isInstanceOf(TextRefusal.class);
+    void rejectsMalformedPercentEncoding() {
+        assertThatThrownBy(() -> new QueryParameters("a=%zz")).isInstanceOf(PlainTextRejection.class);
+        assertThatThrownBy(() -> new QueryParameters("a=%4")).isInstanceOf(PlainTextRejection.class);
+        assertThatThrownBy(() -> new QueryParameters("a=%4z")).isInstanceOf(PlainTextRejection.class);
     }
 
     @Test

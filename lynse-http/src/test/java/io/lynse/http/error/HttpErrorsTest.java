@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.error.LynseError;
-import io.lynse.http.error.HttpErrors.Answer;
+import io.lynse.http.error.HttpErrors.HttpError;
 import io.lynse.model.Epoch;
 import io.lynse.model.RowId;
 import io.lynse.model.ShardGroupId;
@@ -44,13 +44,13 @@ class HttpErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void answers(LynseError error, int status, String code, Duration retryAfter) {
-        assertThat(HttpErrors.answer(error)).isEqualTo(new Answer(status, code, retryAfter));
+    void mapsToStatusAndCode(LynseError error, int status, String code, Duration retryAfter) {
+        assertThat(HttpErrors.toHttpError(error)).isEqualTo(new HttpError(status, code, retryAfter));
     }
 
     @Test
-    void theTableLeavesNoErrorOut() {
-        Set<Class<?>> told = TABLE.stream().map(row -> Objects.requireNonNull(row.get()[0]).getClass()).collect(Collectors.toSet());
-        assertThat(told).isEqualTo(Set.of(LynseError.class.getPermittedSubclasses()));
+    void tableCoversEveryError() {
+        Set<Class<?>> covered = TABLE.stream().map(row -> Objects.requireNonNull(row.get()[0]).getClass()).collect(Collectors.toSet());
+        assertThat(covered).isEqualTo(Set.of(LynseError.class.getPermittedSubclasses()));
     }
 }

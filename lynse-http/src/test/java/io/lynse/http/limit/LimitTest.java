@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LimitTest {
 
     @Test
-    void countsAreRefusedAboveTheirLimitByName() {
+    void rejectsCountAboveLimitAndNamesIt() {
         var limits = new Limits(10, 20);
         assertThat(limits.topK("k", 10)).isEqualTo(10);
         assertThat(limits.batch("ids", 20)).isEqualTo(20);

@@ -13,18 +13,18 @@ import org.junit.jupiter.api.Test;
 class DuplicateIdsTest {
 
     @Test
-    void namesTheFirstIdThatWasThereBefore() {
+    void returnsFirstRepeatedId() {
         assertThat(DuplicateIds.find(Ids.of(1, 2, 2, 1))).isEqualTo(RowId.of(2));
         assertThat(DuplicateIds.find(Ids.of(List.of(RowId.of("a"), RowId.of(1), RowId.of("a"))))).isEqualTo(RowId.of("a"));
     }
 
     @Test
-    void takesANumberAndItsTextForDifferentIds() {
+    void treatsIntegerAndNumericStringAsDifferent() {
         assertThat(DuplicateIds.find(Ids.of(List.of(RowId.of(5), RowId.of("5"))))).isNull();
     }
 
     @Test
-    void findsNoneWhereThereIsNone() {
+    void returnsNullForDistinctIds() {
         assertThat(DuplicateIds.find(Ids.NONE)).isNull();
         assertThat(DuplicateIds.find(Ids.range(0, 1_000_000))).isNull();
         assertThat(DuplicateIds.find(Ids.of(3, 2, 1, 0, Long.MAX_VALUE))).isNull();

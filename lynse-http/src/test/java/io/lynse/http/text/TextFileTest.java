@@ -20,7 +20,7 @@ class TextFileTest {
     private static final String TEXT = "root = /données/日本/😀\r\nport = 1\r\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource({"UTF-8,0", "UTF-8,1", "UTF-8,2", "UTF-16LE,0", "UTF-16LE,1", "UTF-16BE,0", "UTF-16BE,1", "UTF-32LE,1",
@@ -61,13 +61,13 @@ class TextFileTest {
 
     @Test
     void rejectsMissingAndOversizedFilesAndDirectories() throws IOException {
-        assertThatThrownBy(() -> TextFile.read(folder.resolve("none"))).hasMessageContaining("does not exist");
-        assertThatThrownBy(() -> TextFile.read(folder)).hasMessageStartingWith(folder + " cannot be read");
+        assertThatThrownBy(() -> TextFile.read(directory.resolve("none"))).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> TextFile.read(directory)).hasMessageStartingWith(directory + " cannot be read");
         Path large = write(new byte[(16 << 20) + 1]);
         assertThatThrownBy(() -> TextFile.read(large)).hasMessageContaining("larger than 16 MiB");
     }
 
     private Path write(byte[] bytes) throws IOException {
-        return Files.write(folder.resolve("file"), bytes);
+        return Files.write(directory.resolve("file"), bytes);
     }
 }

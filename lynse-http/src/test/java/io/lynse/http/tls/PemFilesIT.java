@@ -21,17 +21,17 @@ class PemFilesIT {
     private static final String PASSWORD = "changeit";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static byte[] certificate;
     private static byte[] privateKey;
 
     @BeforeAll
     static void generateKeyPair() throws Exception {
-        Path store = folder.resolve("node.p12");
+        Path store = directory.resolve("node.p12");
         Process keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair", "-alias", "node", "-keyalg", "EC", "-dname", "CN=node", "-keystore", store.toString(),
-                "-storepass", PASSWORD).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
+                "-storepass", PASSWORD).redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
         assertThat(keytool.waitFor()).isZero();
         KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         certificate = keys.getCertificate("node").getEncoded();
@@ -43,8 +43,8 @@ class PemFilesIT {
         "ISO-8859-1,false"})
     void readsPemFilesInEveryEncoding(Charset charset, boolean byteOrderMark) throws Exception {
         String start = byteOrderMark ? "\uFEFF" : "subject=Zürich\r\n";
-        Path crt = Files.writeString(folder.resolve("node.crt"), start + pem("CERTIFICATE", certificate), charset);
-        Path key = Files.writeString(folder.resolve("node.key"), start + pem("PRIVATE KEY", privateKey), charset);
+        Path crt = Files.writeString(directory.resolve("node.crt"), start + pem("CERTIFICATE", certificate), charset);
+        Path key = Files.writeString(directory.resolve("node.key"), start + pem("PRIVATE KEY", privateKey), charset);
 
         var registry = new DefaultSslBundleRegistry();
         Tls.of(new TlsSettings(crt, key, crt)).register(registry);
@@ -56,8 +56,8 @@ class PemFilesIT {
     @Test
     void namesAFileThatIsNotPemWithoutPrintingTheKey() throws Exception {
         String bareKey = Base64.getEncoder().encodeToString(privateKey);
-        Path crt = Files.writeString(folder.resolve("node.crt"), pem("CERTIFICATE", certificate));
-        Path key = Files.writeString(folder.resolve("node.key"), bareKey);
+        Path crt = Files.writeString(directory.resolve("node.crt"), pem("CERTIFICATE", certificate));
+        Path key = Files.writeString(directory.resolve("node.key"), bareKey);
         assertThatThrownBy(() -> Tls.of(new TlsSettings(crt, key, null)))
                 .hasMessageContaining(key + " is not in PEM format")
                 .hasMessageNotContaining(bareKey);

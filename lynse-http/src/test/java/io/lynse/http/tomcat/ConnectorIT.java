@@ -46,7 +46,7 @@ class ConnectorIT {
 
     @AfterEach
     void awaitNoMemoryHeld() {
-        await().pollDelay(Duration.ZERO).atMost(WAIT).until(() -> budget.taken() == 0);
+        await().pollDelay(Duration.ZERO).atMost(WAIT).until(() -> budget.usedBytes() == 0);
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class ConnectorIT {
     void anUnfinishedQueryHoldsMemoryOnlyForReceivedBytesAndUntilTheClientDisconnects() throws IOException {
         try (var connection = new RawConnection(server.uri("/"))) {
             connection.send("GET /?" + value(100_000));
-            await().atMost(WAIT).until(() -> budget.taken() == LongQuery.HEAP_FACTOR * 100_000L);
+            await().atMost(WAIT).until(() -> budget.usedBytes() == LongQuery.HEAP_FACTOR * 100_000L);
         }
     }
 

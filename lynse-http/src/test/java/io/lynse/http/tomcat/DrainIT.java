@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.TestServer;
-import io.lynse.http.net.Knock;
+import io.lynse.http.net.TcpProbe;
 import io.lynse.http.tomcat.RawConnection.Response;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +26,7 @@ class DrainIT {
         try (var connection = new RawConnection(root)) {
             assertThat(connection.send(get("/healthz")).receive().headers()).doesNotContainKey("connection");
             Thread stopping = Thread.ofVirtual().start(server::close);
-            await().atMost(Duration.ofMinutes(1)).until(() -> Knock.isRefused(root.getHost(), root.getPort()));
+            await().atMost(Duration.ofMinutes(1)).until(() -> TcpProbe.isRefused(root.getHost(), root.getPort()));
 
             assertLastResponse(connection.send(get("/list_databases")));
             stopping.join();

@@ -45,7 +45,7 @@ public final class ChangeWire {
                 var changed = out.getReplicasChangedBuilder().setGroup(group.value());
                 replicas.forEach(replica -> changed.addReplicas(ImageWire.replica(replica)));
             }
-            case MetadataRecord.MinActiveMembersSet(int least) -> out.setMinActiveMembersSet(least);
+            case MetadataRecord.MinActiveMembersSet(int minimum) -> out.setMinActiveMembersSet(minimum);
             case MetadataRecord.NodeBound(var group, var uri, var node) ->
                 out.getNodeBoundBuilder().setGroup(group.value()).setUri(uri).setNodeId(node.value());
             case MetadataRecord.PrimaryPromoted(var group, var primary, var epoch, var others, var floor) -> {

@@ -20,15 +20,15 @@ public final class CommandWire {
 
     public static MetadataCommand command(Command command) {
         var out = MetadataCommand.newBuilder();
-        if (command instanceof Command.Led(LeaseEpoch lease, Command led)) {
-            return fill(out.setUnderLease(lease.value()), led).build();
+        if (command instanceof Command.UnderLease(LeaseEpoch lease, Command inner)) {
+            return fill(out.setUnderLease(lease.value()), inner).build();
         }
         return fill(out, command).build();
     }
 
     public static Command command(MetadataCommand message) {
-        Command bare = bare(message);
-        return message.hasUnderLease() ? new Command.Led(new LeaseEpoch(message.getUnderLease()), bare) : bare;
+        Command unfenced = decodeUnfenced(message);
+        return message.hasUnderLease() ? new Command.UnderLease(new LeaseEpoch(message.getUnderLease()), unfenced) : unfenced;
     }
 
     private static MetadataCommand.Builder fill(MetadataCommand.Builder out, Command command) {
@@ -51,7 +51,7 @@ public final class CommandWire {
             case Command.RemoveReplica(var group, var uri) -> out.getRemoveReplicaBuilder().setGroup(group.value()).setUri(uri);
             case Command.MoveMember(var group, var member, var uri, var expected, var seen) ->
                 out.getMoveMemberBuilder().setMember(promote(group, member, expected, seen)).setUri(uri);
-            case Command.SetMinActiveMembers(int least) -> out.setSetMinActiveMembers(least);
+            case Command.SetMinActiveMembers(int minimum) -> out.setSetMinActiveMembers(minimum);
             case Command.BindNode(var group, var uri, var node) -> out.getBindNodeBuilder().setGroup(group.value()).setUri(uri).setNodeId(node.value());
             case Command.Promote(var group, var candidate, var expected, var seen, var committed) ->
                 out.setPromote(promote(group, candidate, expected, seen).toBuilder().setCommittedLsn(committed.value()));
@@ -67,12 +67,12 @@ public final class CommandWire {
             case Command.AnnounceCoordinator(var process, var uri) -> out.getAnnounceCoordinatorBuilder().setProcess(ImageWire.holder(process)).setUri(uri);
             case Command.RetireCoordinator(var process, long announcements) ->
                 out.getRetireCoordinatorBuilder().setProcess(ImageWire.holder(process)).setAnnouncements(announcements);
-            case Command.Led _ -> throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
+            case Command.UnderLease _ -> throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
         }
         return out;
     }
 
-    private static Command bare(MetadataCommand message) {
+    private static Command decodeUnfenced(MetadataCommand message) {
         return switch (message.getKindCase()) {
             case CREATE_DATABASE -> new Command.CreateDatabase(message.getCreateDatabase());
             case DROP_DATABASE -> new Command.DropDatabase(message.getDropDatabase());
@@ -94,19 +94,19 @@ public final class CommandWire {
                     new ShardGroupId(message.getAddGroup().getGroup()), message.getAddGroup().getPrimary(), message.getAddGroup().getReplicasList());
             case ADD_REPLICA -> new Command.AddReplica(new ShardGroupId(message.getAddReplica().getGroup()), message.getAddReplica().getUri());
             case REMOVE_REPLICA -> new Command.RemoveReplica(new ShardGroupId(message.getRemoveReplica().getGroup()), message.getRemoveReplica().getUri());
-            case MOVE_MEMBER -> promotion(message.getMoveMember().getMember(), (group, member, expected, seen) ->
+            case MOVE_MEMBER -> decodePromotion(message.getMoveMember().getMember(), (group, member, expected, seen) ->
                     new Command.MoveMember(group, member, message.getMoveMember().getUri(), expected, seen));
             case SET_MIN_ACTIVE_MEMBERS -> new Command.SetMinActiveMembers(message.getSetMinActiveMembers());
             case BIND_NODE -> {
                 var bind = message.getBindNode();
                 yield new Command.BindNode(new ShardGroupId(bind.getGroup()), bind.getUri(), new NodeId(bind.getNodeId()));
             }
-            case PROMOTE -> promotion(message.getPromote(), (group, candidate, expected, seen) ->
+            case PROMOTE -> decodePromotion(message.getPromote(), (group, candidate, expected, seen) ->
                     new Command.Promote(group, candidate, expected, seen, new Lsn(message.getPromote().getCommittedLsn())));
-            case SWITCH_OVER -> promotion(message.getSwitchOver(), Command.SwitchOver::new);
-            case FORCE_PROMOTE -> promotion(message.getForcePromote(), Command.ForcePromote::new);
-            case MARK_ACTIVE -> marking(message.getMarkActive(), Command.MarkActive::new);
-            case MARK_STALE -> marking(message.getMarkStale(), (group, member, epoch, version) ->
+            case SWITCH_OVER -> decodePromotion(message.getSwitchOver(), Command.SwitchOver::new);
+            case FORCE_PROMOTE -> decodePromotion(message.getForcePromote(), Command.ForcePromote::new);
+            case MARK_ACTIVE -> decodeMark(message.getMarkActive(), Command.MarkActive::new);
+            case MARK_STALE -> decodeMark(message.getMarkStale(), (group, member, epoch, version) ->
                     new Command.MarkStale(group, member, epoch, version, new Lsn(message.getMarkStale().getCommittedLsn())));
             case ACQUIRE_LEASE -> {
                 var acquire = message.getAcquireLease();
@@ -152,12 +152,12 @@ public final class CommandWire {
                 .build();
     }
 
-    private interface Promotion {
+    private interface PromotionFactory {
         Command of(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen);
     }
 
-    private static Command promotion(MetadataCommand.Promote message, Promotion kind) {
-        return kind.of(
+    private static Command decodePromotion(MetadataCommand.Promote message, PromotionFactory factory) {
+        return factory.of(
                 new ShardGroupId(message.getGroup()), ImageWire.member(message.getCandidate()),
                 new Epoch(message.getExpectedEpoch()), new Epoch(message.getSeenEpoch()));
     }
@@ -171,11 +171,11 @@ public final class CommandWire {
                 .build();
     }
 
-    private interface Marking {
+    private interface MarkFactory {
         Command of(ShardGroupId group, MemberImage member, Epoch epoch, long version);
     }
 
-    private static Command marking(MetadataCommand.Mark message, Marking kind) {
-        return kind.of(new ShardGroupId(message.getGroup()), ImageWire.member(message.getMember()), new Epoch(message.getEpoch()), message.getVersion());
+    private static Command decodeMark(MetadataCommand.Mark message, MarkFactory factory) {
+        return factory.of(new ShardGroupId(message.getGroup()), ImageWire.member(message.getMember()), new Epoch(message.getEpoch()), message.getVersion());
     }
 }

@@ -48,7 +48,7 @@ public final class ImageWire {
                 .setClusterId(image.clusterId())
                 .setMetaEpoch(image.metaEpoch())
                 .setBucketCount(image.bucketCount())
-                .setWriteMirrorReplicas(image.durability().mirrors())
+                .setWriteMirrorReplicas(image.durability().synchronous())
                 .setMinActiveMembers(image.durability().minActiveMembers())
                 .addAllDatabases(image.databases())
                 .setNextCollectionId(image.nextCollectionId())

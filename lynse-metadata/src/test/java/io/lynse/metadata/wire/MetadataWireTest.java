@@ -46,7 +46,7 @@ class MetadataWireTest {
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
     static final MemberImage A = new MemberImage("http://a:1", new NodeId("node-a"));
-    static final MemberImage UNSEEN = new MemberImage("http://d:1", null);
+    static final MemberImage UNBOUND = new MemberImage("http://d:1", null);
     static final CollectionName DOCS = new CollectionName("db", "docs");
     static final CollectionId ONE = new CollectionId(1);
     static final LeaseImage.Holder HOLDER = new LeaseImage.Holder("c1", "first start");
@@ -80,16 +80,16 @@ class MetadataWireTest {
             new Command.BindNode(SG0, "http://a:1", new NodeId("node-a")),
             new Command.Promote(SG0, A, new Epoch(7), new Epoch(9)),
             new Command.SwitchOver(SG0, A, new Epoch(7), new Epoch(9)),
-            new Command.ForcePromote(SG0, UNSEEN, new Epoch(7), new Epoch(9)),
+            new Command.ForcePromote(SG0, UNBOUND, new Epoch(7), new Epoch(9)),
             new Command.MarkActive(SG0, A, new Epoch(7), 12),
-            new Command.MarkStale(SG0, UNSEEN, new Epoch(7), 12, new Lsn(43)),
+            new Command.MarkStale(SG0, UNBOUND, new Epoch(7), 12, new Lsn(43)),
             new Command.Promote(SG0, A, new Epoch(7), new Epoch(8), new Lsn(44)),
             new Command.AcquireLease(HOLDER, LEASE, 3),
             new Command.RenewLease(HOLDER, LEASE),
             new Command.ReleaseLease(HOLDER, LEASE),
             new Command.AnnounceCoordinator(HOLDER, "http://c:7637"),
             new Command.RetireCoordinator(HOLDER, 12),
-            new Command.Led(LeaseEpoch.NONE, new Command.CreateDatabase("db")));
+            new Command.UnderLease(LeaseEpoch.NONE, new Command.CreateDatabase("db")));
 
     static final List<MetadataRecord> RECORDS = List.of(
             new MetadataRecord.DatabaseCreated("db"),
@@ -102,12 +102,12 @@ class MetadataWireTest {
             new MetadataRecord.IndexSet(ONE, null, "{}"),
             new MetadataRecord.DescriptionUpdated(ONE, "a text"),
             new MetadataRecord.IdsAllocated(ONE, 5, 10_000),
-            new MetadataRecord.GroupAdded(new ShardGroupImage(SG1, UNSEEN, new Epoch(1), 1, List.of(new ReplicaImage(A, ReplicaState.STALE)))),
-            new MetadataRecord.ReplicasChanged(SG0, List.of(new ReplicaImage(A, ReplicaState.ACTIVE), new ReplicaImage(UNSEEN, ReplicaState.STALE))),
+            new MetadataRecord.GroupAdded(new ShardGroupImage(SG1, UNBOUND, new Epoch(1), 1, List.of(new ReplicaImage(A, ReplicaState.STALE)))),
+            new MetadataRecord.ReplicasChanged(SG0, List.of(new ReplicaImage(A, ReplicaState.ACTIVE), new ReplicaImage(UNBOUND, ReplicaState.STALE))),
             new MetadataRecord.ReplicasChanged(SG0, List.of()),
             new MetadataRecord.MinActiveMembersSet(2),
             new MetadataRecord.NodeBound(SG0, "http://a:1", new NodeId("node-a")),
-            new MetadataRecord.PrimaryPromoted(SG0, A, new Epoch(10), List.of(new ReplicaImage(UNSEEN, ReplicaState.SYNCING)), new Lsn(41)),
+            new MetadataRecord.PrimaryPromoted(SG0, A, new Epoch(10), List.of(new ReplicaImage(UNBOUND, ReplicaState.SYNCING)), new Lsn(41)),
             new MetadataRecord.ReplicaMarked(SG0, A, ReplicaState.STALE, new Lsn(42)),
             new MetadataRecord.LeaseChanged(new LeaseImage(LEASE, HOLDER, 3)),
             new MetadataRecord.LeaseChanged(LeaseImage.NONE),
@@ -116,7 +116,7 @@ class MetadataWireTest {
 
     @ParameterizedTest
     @FieldSource("COMMANDS")
-    void aCommandComesBackAsItWentIn(Command command) throws InvalidProtocolBufferException {
+    void roundTripsCommand(Command command) throws InvalidProtocolBufferException {
         byte[] bytes = CommandWire.command(command).toByteArray();
         assertThat(CommandWire.command(MetadataCommand.parseFrom(bytes))).isEqualTo(command);
         assertThat(bytes).hasSizeLessThan(1024);
@@ -124,19 +124,19 @@ class MetadataWireTest {
 
     @ParameterizedTest
     @FieldSource("RECORDS")
-    void aRecordComesBackAsItWentIn(MetadataRecord record) throws InvalidProtocolBufferException {
+    void roundTripsRecord(MetadataRecord record) throws InvalidProtocolBufferException {
         byte[] bytes = ChangeWire.changes(List.of(record)).toByteArray();
         assertThat(ChangeWire.records(MetadataChanges.parseFrom(bytes))).containsExactly(record);
     }
 
     @Test
-    void noKindIsForgottenHere() {
+    void coversEveryCommandAndRecordType() {
         assertThat(COMMANDS.stream().map(Object::getClass)).containsAll(List.of(Command.class.getPermittedSubclasses()));
         assertThat(RECORDS.stream().map(Object::getClass)).containsAll(List.of(MetadataRecord.class.getPermittedSubclasses()));
     }
 
     @Test
-    void anImageComesBackAsItWentIn() throws InvalidProtocolBufferException {
+    void roundTripsImage() throws InvalidProtocolBufferException {
         ClusterImage image = image(FULL, BARE);
         assertThat(ImageWire.image(MetadataImage.parseFrom(ImageWire.image(image).toByteArray()))).isEqualTo(image);
     }
@@ -159,7 +159,7 @@ class MetadataWireTest {
     }
 
     @Test
-    void whatNoImageCanSayIsRefused() {
+    void rejectsMalformedMessages() {
         var tooShort = MetadataCollection.newBuilder(ImageWire.collection(FULL))
                 .setBuckets(MetadataBuckets.newBuilder().addGroups("sg0").setCount(2).setNumbers(ByteString.copyFrom(new byte[] {0, 0, 0}))).build();
         assertThatThrownBy(() -> ImageWire.collection(tooShort)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("2 buckets");
@@ -179,6 +179,6 @@ class MetadataWireTest {
     }
 
     private static ShardGroupImage group(ShardGroupId id) {
-        return new ShardGroupImage(id, A, new Epoch(7), 3, List.of(new ReplicaImage(UNSEEN, ReplicaState.STALE)), new Lsn(45));
+        return new ShardGroupImage(id, A, new Epoch(7), 3, List.of(new ReplicaImage(UNBOUND, ReplicaState.STALE)), new Lsn(45));
     }
 }

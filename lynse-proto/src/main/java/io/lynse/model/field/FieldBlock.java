@@ -61,9 +61,9 @@ public final class FieldBlock {
         int[] starts = new int[fields.size() + 1];
         for (int row = 0; row < fields.size(); row++) {
             starts[row] = out.size();
-            Fields own = fields.get(row);
-            if (own == null) out.absent();
-            else out.present(own);
+            Fields rowFields = fields.get(row);
+            if (rowFields == null) out.absent();
+            else out.present(rowFields);
         }
         starts[fields.size()] = out.size();
         return new FieldBlock(out.toBuffer(), starts);
@@ -133,8 +133,8 @@ public final class FieldBlock {
     public List<Fields> toList(int rows) {
         var list = new ArrayList<Fields>(rows);
         for (int row = 0; row < rows; row++) {
-            Fields own = get(row);
-            list.add(own == null ? Fields.EMPTY : own);
+            Fields rowFields = get(row);
+            list.add(rowFields == null ? Fields.EMPTY : rowFields);
         }
         return list;
     }

@@ -42,7 +42,7 @@ final class FieldReader {
     static void pick(ByteBuffer in, byte[][] names, @Nullable Object[] into) {
         for (int left = in.getInt(); left > 0; left--) {
             int wanted = indexOf(in, names);
-            if (wanted < 0) pass(in);
+            if (wanted < 0) skipValueUnchecked(in);
             else into[wanted] = value(in, 1);
         }
     }
@@ -59,24 +59,24 @@ final class FieldReader {
     }
 
     /** Skips a value without validating it. */
-    private static void pass(ByteBuffer in) {
+    private static void skipValueUnchecked(ByteBuffer in) {
         switch (in.get()) {
             case Tag.NEGATIVE, Tag.NATURAL, Tag.DOUBLE -> in.position(in.position() + Long.BYTES);
-            case Tag.STRING -> passString(in);
+            case Tag.STRING -> skipStringUnchecked(in);
             case Tag.ARRAY -> {
-                for (int left = in.getInt(); left > 0; left--) pass(in);
+                for (int left = in.getInt(); left > 0; left--) skipValueUnchecked(in);
             }
             case Tag.OBJECT -> {
                 for (int left = in.getInt(); left > 0; left--) {
-                    passString(in);
-                    pass(in);
+                    skipStringUnchecked(in);
+                    skipValueUnchecked(in);
                 }
             }
             default -> {} // the value consists of its tag alone
         }
     }
 
-    private static void passString(ByteBuffer in) {
+    private static void skipStringUnchecked(ByteBuffer in) {
         int length = in.getInt();
         in.position(in.position() + length);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FieldWriter {
 
-    private static final int FIRST_BYTES = 256;
+    private static final int INITIAL_BYTES = 256;
 
     private final @Nullable RequestMemory memory;
     private ByteBuffer out;
@@ -25,13 +25,13 @@ public final class FieldWriter {
     /** Creates a writer with a heap buffer. */
     public FieldWriter() {
         memory = null;
-        out = ByteBuffer.allocate(FIRST_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        out = ByteBuffer.allocate(INITIAL_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Creates a writer whose buffer is allocated from, and limited by, the given memory. */
     public FieldWriter(RequestMemory memory) {
         this.memory = memory;
-        out = memory.allocate(FIRST_BYTES);
+        out = memory.allocate(INITIAL_BYTES);
     }
 
     /** Writes the record of a row whose fields are absent. An upsert then keeps the stored fields. */
@@ -43,12 +43,12 @@ public final class FieldWriter {
     public FieldWriter present(Fields fields) {
         put((byte) 1);
         byte[] encoded = fields.encoded();
-        room(encoded.length).put(encoded);
+        ensureCapacity(encoded.length).put(encoded);
         return this;
     }
 
     /** Writes the presence byte of a record. The caller then writes one object body. */
-    public FieldWriter presentMark() {
+    public FieldWriter beginPresent() {
         return put((byte) 1);
     }
 
@@ -60,9 +60,9 @@ public final class FieldWriter {
      */
     public int begin() {
         if (++depth > Tag.DEPTH_MAX) throw new FieldFormatException("nested deeper than " + Tag.DEPTH_MAX);
-        int place = out.position();
-        room(Integer.BYTES).putInt(0);
-        return place;
+        int offset = out.position();
+        ensureCapacity(Integer.BYTES).putInt(0);
+        return offset;
     }
 
     public int beginObject() {
@@ -76,8 +76,8 @@ public final class FieldWriter {
     }
 
     /** Ends the object or array that began at {@code offset} and has {@code count} pairs or values. */
-    public void end(int place, int count) {
-        out.putInt(place, count);
+    public void end(int offset, int count) {
+        out.putInt(offset, count);
         depth--;
     }
 
@@ -95,7 +95,7 @@ public final class FieldWriter {
 
     public void integer(long value) {
         put(value < 0 ? Tag.NEGATIVE : Tag.NATURAL);
-        room(Long.BYTES).putLong(value);
+        ensureCapacity(Long.BYTES).putLong(value);
     }
 
     /**
@@ -108,7 +108,7 @@ public final class FieldWriter {
             integer(value.longValue());
         } else if (value.signum() >= 0 && value.bitLength() <= 64) {
             put(Tag.NATURAL);
-            room(Long.BYTES).putLong(value.longValue());
+            ensureCapacity(Long.BYTES).putLong(value.longValue());
         } else {
             throw new FieldFormatException("an integer must fit into 64 bits: " + value);
         }
@@ -122,7 +122,7 @@ public final class FieldWriter {
     public void number(double value) {
         if (!Double.isFinite(value)) throw new FieldFormatException("a float must be finite");
         put(Tag.DOUBLE);
-        room(Double.BYTES).putDouble(value);
+        ensureCapacity(Double.BYTES).putDouble(value);
     }
 
     public void string(String value) {
@@ -131,12 +131,12 @@ public final class FieldWriter {
     }
 
     void object(Map<String, ? extends @Nullable Object> values) {
-        int place = begin();
+        int offset = begin();
         values.forEach((name, value) -> {
             name(name);
             value(value);
         });
-        end(place, values.size());
+        end(offset, values.size());
     }
 
     @SuppressWarnings("unchecked") // the keys of a field object are strings, as in JSON
@@ -151,9 +151,9 @@ public final class FieldWriter {
             case Float number -> number(number);
             case String string -> string(string);
             case Collection<?> values -> {
-                int place = beginArray();
+                int offset = beginArray();
                 values.forEach(this::value);
-                end(place, values.size());
+                end(offset, values.size());
             }
             case Map<?, ?> values -> {
                 put(Tag.OBJECT);
@@ -182,18 +182,18 @@ public final class FieldWriter {
         // An unpaired surrogate has no UTF-8 encoding, and would silently be stored as a question mark.
         if (!RowId.isUnicode(value)) throw new FieldFormatException("a string must be valid Unicode");
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-        room(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
+        ensureCapacity(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
     }
 
     private FieldWriter put(byte value) {
-        room(1).put(value);
+        ensureCapacity(1).put(value);
         return this;
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (out.remaining() < bytes) {
             int capacity = Math.max(Math.addExact(out.position(), bytes), (int) Math.min(out.capacity() * 2L, Integer.MAX_VALUE - 8));
-            out = memory != null ? memory.grown(out, capacity) : ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN).put(out.flip());
+            out = memory != null ? memory.grow(out, capacity) : ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN).put(out.flip());
         }
         return out;
     }

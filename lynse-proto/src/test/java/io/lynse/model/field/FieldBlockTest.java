@@ -55,7 +55,7 @@ class FieldBlockTest {
     }
 
     @Test
-    void theBytesAreExactlyOneRecordPerRow() {
+    void requiresExactlyOneRecordPerRow() {
         ByteBuffer records = FieldBlock.of(ROWS).bytes();
         for (int rows : new int[] {0, 3, 5, 1_000}) {
             assertThatThrownBy(() -> FieldBlock.checked(records, rows)).isInstanceOf(FieldFormatException.class);
@@ -67,7 +67,7 @@ class FieldBlockTest {
 
     /** The row count is untrusted input too, and must be checked against the available bytes. */
     @Test
-    void aRowCountThatLiesAllocatesNothing() {
+    void rejectsImpossibleRowCountBeforeAllocating() {
         ByteBuffer records = FieldBlock.of(ROWS).bytes();
         assertThatThrownBy(() -> FieldBlock.checked(records, Integer.MAX_VALUE)).isInstanceOf(FieldFormatException.class);
         assertThatThrownBy(() -> FieldBlock.checked(records, -1)).isInstanceOf(FieldFormatException.class);

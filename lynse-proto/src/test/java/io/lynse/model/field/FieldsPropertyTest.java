@@ -27,7 +27,7 @@ class FieldsPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void whatGoesInComesOut(long seed) {
+    void roundTrips(long seed) {
         var random = new Random(seed);
         for (int i = 0; i < 50; i++) {
             Map<String, @Nullable Object> map = map(random, 0);
@@ -39,16 +39,16 @@ class FieldsPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void changedBytesAreRefusedOrRead(long seed) {
+    void mutatedBytesAreRejectedOrParsed(long seed) {
         var random = new Random(seed);
         var rows = new ArrayList<@Nullable Fields>();
         for (int row = 0; row < 3; row++) rows.add(random.nextInt(4) == 0 ? null : Fields.of(map(random, 0)));
-        ByteBuffer whole = FieldBlock.of(rows).bytes();
-        byte[] original = new byte[whole.remaining()];
-        whole.get(original);
-        int refused = 0;
+        ByteBuffer encoded = FieldBlock.of(rows).bytes();
+        byte[] original = new byte[encoded.remaining()];
+        encoded.get(original);
+        int rejected = 0;
         for (int i = 0; i < 300; i++) {
-            byte[] bytes = changed(original, random);
+            byte[] bytes = mutate(original, random);
             long before = THREADS.getCurrentThreadAllocatedBytes();
             try {
                 FieldBlock block = FieldBlock.checked(ByteBuffer.wrap(bytes), 3);
@@ -59,15 +59,15 @@ class FieldsPropertyTest {
                     assertThat(Fields.of(map).toMap()).isEqualTo(map);
                 }
             } catch (FieldFormatException expected) {
-                refused++;
+                rejected++;
             }
             // A decoded value takes roughly ten times its encoded size at most. The constant covers AssertJ's allocations.
             assertThat(THREADS.getCurrentThreadAllocatedBytes() - before).as("bytes allocated").isLessThan(4_000_000 + 200L * bytes.length);
         }
-        assertThat(refused).as("rejected mutations").isPositive();
+        assertThat(rejected).as("rejected mutations").isPositive();
     }
 
-    private static byte[] changed(byte[] original, Random random) {
+    private static byte[] mutate(byte[] original, Random random) {
         int length = random.nextInt(5) == 0 ? random.nextInt(original.length + 10) : original.length;
         byte[] bytes = java.util.Arrays.copyOf(original, length);
         for (int changes = 1 + random.nextInt(3); changes > 0 && length > 0; changes--) {

@@ -25,7 +25,7 @@ class FieldsTest {
 
     /** Uses the example from the API contract: {"a": 1, "b": [null, -2]} and an absent record. The magic and the count are skipped. */
     @Test
-    void writesTheContractsExampleByteForByte() {
+    void writesContractExampleByteForByte() {
         byte[] payload = HexFormat.ofDelimiter(" ").parseHex("4C 44 42 46 31 02 00 00 00"
                 + " 01 02 00 00 00 01 00 00 00 61 04 01 00 00 00 00 00 00 00 01 00 00 00 62"
                 + " 07 02 00 00 00 00 03 FE FF FF FF FF FF FF FF 00");
@@ -53,7 +53,7 @@ class FieldsTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void everyTypeComesBackAsItWentIn(@Nullable Object value) {
+    void roundTripsEveryType(@Nullable Object value) {
         var map = new LinkedHashMap<String, @Nullable Object>();
         map.put("first", value);
         map.put("", value);
@@ -70,7 +70,7 @@ class FieldsTest {
     }
 
     @Test
-    void refusesWhatItCannotHold() {
+    void rejectsUnrepresentableValues() {
         Stream<Object> values = Stream.of(
                 Double.NaN, Double.POSITIVE_INFINITY, Float.NaN, U64_MAX.add(BigInteger.ONE), BigInteger.TWO.pow(63).negate().subtract(BigInteger.ONE),
                 new Object(), 'c', "\uD800", "a\uDC00b", Map.of("\uDBFF", 1));
@@ -79,16 +79,16 @@ class FieldsTest {
     }
 
     @Test
-    void theLastOfTwoValuesCounts() {
+    void lastValueWinsForDuplicateName() {
         var out = new FieldWriter();
-        int place = out.begin();
+        int offset = out.begin();
         for (int i = 1; i <= 2; i++) {
             out.name("a");
             out.integer(i);
             out.name("b" + i);
             out.bool(true);
         }
-        out.end(place, 4);
+        out.end(offset, 4);
         assertThat(Fields.checked(out.toBytes()).toMap()).hasToString("{a=2, b1=true, b2=true}");
     }
 
@@ -109,7 +109,7 @@ class FieldsTest {
     /** The writer enforces the same depth limit as the reader. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 127, 128, 129, 5_000})
-    void writesWhatCanBeRead(int depth) {
+    void writerEnforcesDepthLimit(int depth) {
         Object value = 1L;
         for (int level = 1; level < depth; level++) value = level % 2 == 0 ? List.of(value) : Map.of("k", value);
         Object inner = value;
@@ -137,13 +137,13 @@ class FieldsTest {
         "01 00 00 00 01 00 00 00 61 07 FF FF FF FF 00",
         "01 00 00 00 01 00 00 00 61 08 FF FF FF 7F 00"
     })
-    void refusesWhatIsNoObject(String hex) {
+    void rejectsMalformedObject(String hex) {
         byte[] bytes = hex.isEmpty() ? new byte[0] : HexFormat.ofDelimiter(" ").parseHex(hex);
         assertThatThrownBy(() -> Fields.checked(bytes)).isInstanceOf(FieldFormatException.class);
     }
 
     @Test
-    void emptyIsEmpty() {
+    void emptyObjectEqualsEmptyConstant() {
         assertThat(Fields.of(Map.of())).isSameAs(Fields.EMPTY);
         assertThat(Fields.checked(new byte[4])).isEqualTo(Fields.EMPTY);
         assertThat(Fields.EMPTY.isEmpty()).isTrue();
@@ -151,7 +151,7 @@ class FieldsTest {
     }
 
     @Test
-    void theWriterGrows() {
+    void writerGrowsItsBuffer() {
         var large = new ArrayList<Object>();
         for (int i = 0; i < 5_000; i++) large.add("text " + i);
         Fields fields = Fields.of(Map.of("list", large));

@@ -16,24 +16,24 @@ final class DrainLifecycle implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(DrainLifecycle.class);
 
     /** A switchover takes little more than one probe interval. This limit keeps a failed one from delaying the shutdown. */
-    private static final Duration SWITCHOVER_MAX = Duration.ofSeconds(5);
+    private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration ELECTION_MAX = Duration.ofSeconds(2);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private final MemberDriver member;
     private final MetadataOwner owner;
-    private final Duration patience;
+    private final Duration stopWait;
     private volatile boolean running;
 
     /**
      * Creates the lifecycle.
      *
-     * @param patience see {@link ShardSettings#stopWait}
+     * @param stopWait see {@link ShardSettings#stopWait}
      */
-    DrainLifecycle(MemberDriver member, MetadataOwner owner, Duration patience) {
+    DrainLifecycle(MemberDriver member, MetadataOwner owner, Duration stopWait) {
         this.member = member;
         this.owner = owner;
-        this.patience = patience;
+        this.stopWait = stopWait;
     }
 
     @Override
@@ -45,16 +45,16 @@ final class DrainLifecycle implements SmartLifecycle {
     public void stop() {
         running = false;
         try {
-            if (patience.isPositive()) {
-                Deadline deadline = Deadline.after(patience);
+            if (stopWait.isPositive()) {
+                Deadline deadline = Deadline.after(stopWait);
                 member.awaitReplica(deadline);
                 owner.awaitTurnToLeave(deadline, member::isAbandoned);
             }
-            member.drain(SWITCHOVER_MAX);
-        } catch (LynseException hangs) {
-            log.atWarn().addKeyValue("reason", hangs.error().message()).log("stopping without waiting for a new primary");
+            member.drain(SWITCHOVER_TIMEOUT);
+        } catch (LynseException failure) {
+            log.atWarn().addKeyValue("reason", failure.error().message()).log("stopping without waiting for a new primary");
         }
-        owner.leaveLead(ELECTION_MAX); // last, because the switchover needs the metadata leader
+        owner.transferLeadership(ELECTION_TIMEOUT); // last, because the switchover needs the metadata leader
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
-import io.lynse.storage.resource.RateLimit;
+import io.lynse.storage.resource.RateLimiter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.springframework.core.env.MapPropertySource;
 final class GrpcLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcLifecycle.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final Engine engine;
     private final NodeMembership membership;
@@ -38,14 +38,14 @@ final class GrpcLifecycle implements SmartLifecycle {
     private final RequestBudgets budgets;
     private final GrpcSettings settings;
     private final CatchUpSettings catchUp;
-    private final RateLimit snapshotRate;
+    private final RateLimiter snapshotRate;
     private final Credentials credentials;
     private final WebServerApplicationContext web;
     private volatile boolean running;
     private volatile @Nullable GrpcServer server;
 
     GrpcLifecycle(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, RequestBudgets budgets, GrpcSettings settings,
-            CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, WebServerApplicationContext web) {
+            CatchUpSettings catchUp, RateLimiter snapshotRate, Credentials credentials, WebServerApplicationContext web) {
         this.engine = engine;
         this.membership = membership;
         this.member = member;
@@ -83,21 +83,21 @@ final class GrpcLifecycle implements SmartLifecycle {
                     engine, membership, member, owner, budgets::request, settings, catchUp, snapshotRate, credentials, version(), new InetSocketAddress(host, port));
             server = started;
             if (!settings.enabled()) return;
-            publish(started.port());
+            publishPort(started.port());
             log.atInfo().addKeyValue("port", started.port()).log("grpc listening");
-        } catch (IOException taken) {
-            throw new StartupFailure("cannot listen on gRPC port " + port + " (HTTP port + 10000, or - 10000 above 55535): " + reason(taken) + "; stop the process that uses it, or choose another --port", taken);
+        } catch (IOException bindFailure) {
+            throw new ShardStartupFailure("cannot listen on gRPC port " + port + " (HTTP port + 10000, or - 10000 above 55535): " + rootCauseMessage(bindFailure) + "; stop the process that uses it, or choose another --port", bindFailure);
         }
     }
 
-    private static String reason(IOException taken) {
-        Throwable deepest = taken;
-        while (deepest.getCause() != null) deepest = deepest.getCause();
-        return String.valueOf(deepest.getMessage());
+    private static String rootCauseMessage(IOException bindFailure) {
+        Throwable rootCause = bindFailure;
+        while (rootCause.getCause() != null) rootCause = rootCause.getCause();
+        return String.valueOf(rootCause.getMessage());
     }
 
     /** Publishes the bound port for callers that started the node on an ephemeral port. */
-    private void publish(int port) {
+    private void publishPort(int port) {
         if (web.getEnvironment() instanceof ConfigurableEnvironment environment) {
             environment.getPropertySources().addFirst(new MapPropertySource("grpc port", Map.of("lynse.grpc.local-port", port)));
         }
@@ -112,7 +112,7 @@ final class GrpcLifecycle implements SmartLifecycle {
     public void stop() {
         running = false;
         GrpcServer started = server;
-        if (started != null) started.stop(PATIENCE);
+        if (started != null) started.stop(SHUTDOWN_TIMEOUT);
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.storage.disk.DiskLevel;
-import io.lynse.storage.log.Claim;
+import io.lynse.storage.log.RetentionClaim;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,13 +23,13 @@ final class NodeMetrics implements MeterBinder {
     private final Engine engine;
     private final NodeMembership membership;
     private final CatchUp catchUp;
-    private final GrpcLifecycle calls;
+    private final GrpcLifecycle grpc;
 
-    NodeMetrics(Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle calls) {
+    NodeMetrics(Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
         this.engine = engine;
         this.membership = membership;
         this.catchUp = catchUp;
-        this.calls = calls;
+        this.grpc = grpc;
     }
 
     @Override
@@ -37,11 +37,11 @@ final class NodeMetrics implements MeterBinder {
         // These metric names come from LynseDB. In Lynse, every existing database and collection is open.
         FunctionCounter.builder("lynsedb.open.databases", engine, node -> node.quarantine() != null ? 0 : node.catalog().databases().size()).register(registry);
         FunctionCounter.builder("lynsedb.open.collections", engine, node -> node.quarantine() != null ? 0 : node.catalog().collections().size()).register(registry);
-        ToDoubleFunction<Engine> disk = node -> DiskUse.bytes(node.directory());
-        ToDoubleFunction<Engine> wal = node -> DiskUse.bytes(node.directory().resolve("log"));
+        ToDoubleFunction<Engine> disk = node -> DiskUsage.bytes(node.directory());
+        ToDoubleFunction<Engine> wal = node -> DiskUsage.bytes(node.directory().resolve("log"));
         Gauge.builder("lynsedb.storage.disk", engine, disk).baseUnit("bytes").register(registry);
         Gauge.builder("lynsedb.storage.wal", engine, wal).baseUnit("bytes").register(registry);
-        Gauge.builder("lynsedb.storage.index", engine, node -> DiskUse.bytes(node.directory().resolve("collections"))).baseUnit("bytes").register(registry);
+        Gauge.builder("lynsedb.storage.index", engine, node -> DiskUsage.bytes(node.directory().resolve("collections"))).baseUnit("bytes").register(registry);
 
         engine(registry, "lynse.last.lsn", node -> node.lastLsn().value(), "LSN of the last appended log entry");
         engine(registry, "lynse.applied.lsn", node -> node.appliedLsn().value(), "LSN of the last applied log entry");
@@ -50,57 +50,57 @@ final class NodeMetrics implements MeterBinder {
 
         engine(registry, "lynse.quarantined", node -> node.quarantine() != null ? 1 : 0, "1 while this node's data is corrupt and the node serves no requests");
         engine(registry, "lynse.unavailable.collections", node -> node.health().unavailableCollections().size(), "collections that are unavailable because of file errors");
-        FunctionCounter.builder("lynse.scrubbed", engine, node -> node.health().scrubbed().bytes()).baseUnit("bytes")
+        FunctionCounter.builder("lynse.scrubbed", engine, node -> node.health().scrubStats().bytes()).baseUnit("bytes")
                 .description("bytes of files and rows verified by the scrubber").register(registry);
-        FunctionCounter.builder("lynse.scrub.passes", engine, node -> node.health().scrubbed().passes()).description("completed scrub passes").register(registry);
+        FunctionCounter.builder("lynse.scrub.passes", engine, node -> node.health().scrubStats().passes()).description("completed scrub passes").register(registry);
         engine(registry, "lynse.copy.given.up", node -> node.storage().abandonment() != null ? 1 : 0, "1 while this node's data is marked for a rebuild from another member's snapshot");
-        disk(registry);
-        log(registry);
+        bindDiskMetrics(registry);
+        bindLogMetrics(registry);
         engine(registry, "lynse.log.stalled", node -> node.health().isStalled() ? 1 : 0, "1 while the log is blocked by a full disk");
 
-        Gauge.builder("lynse.catch.up.done", catchUp, copy -> copy.progress().bytesDone()).baseUnit("bytes")
+        Gauge.builder("lynse.catch.up.done", catchUp, rebuild -> rebuild.progress().bytesDone()).baseUnit("bytes")
                 .description("bytes received of the snapshot that is being fetched").register(registry);
-        Gauge.builder("lynse.catch.up.total", catchUp, copy -> copy.progress().bytesTotal()).baseUnit("bytes")
+        Gauge.builder("lynse.catch.up.total", catchUp, rebuild -> rebuild.progress().bytesTotal()).baseUnit("bytes")
                 .description("total size of the snapshot that is being fetched; 0 if there is none").register(registry);
 
-        Gauge.builder("lynse.primary.epoch", membership, node -> node.situation().leading().value())
+        Gauge.builder("lynse.primary.epoch", membership, node -> node.state().leadingEpoch().value())
                 .description("epoch in which this node is the primary; 0 if it is not").register(registry);
-        Gauge.builder("lynse.seen.epoch", membership, node -> node.situation().standing().seen().value())
+        Gauge.builder("lynse.seen.epoch", membership, node -> node.state().persistent().seenEpoch().value())
                 .description("highest primary epoch that this node has seen").register(registry);
-        FunctionCounter.builder("lynse.stale.calls", calls, GrpcLifecycle::staleCalls)
+        FunctionCounter.builder("lynse.stale.calls", grpc, GrpcLifecycle::staleCalls)
                 .description("calls rejected because they carried an old epoch").register(registry);
         for (Role role : Role.values()) {
-            Gauge.builder("lynse.role", membership, node -> MembershipPolicy.role(node.situation()) == role ? 1 : 0)
+            Gauge.builder("lynse.role", membership, node -> MembershipPolicy.role(node.state()) == role ? 1 : 0)
                     .tag("role", role.text()).description("1 for the current role of this node").register(registry);
         }
     }
 
-    private void disk(MeterRegistry registry) {
+    private void bindDiskMetrics(MeterRegistry registry) {
         for (DiskLevel level : DiskLevel.values()) {
-            Gauge.builder("lynse.disk.level", engine, served(node -> node.health().disk().level() == level ? 1 : 0))
+            Gauge.builder("lynse.disk.level", engine, unlessQuarantined(node -> node.health().disk().level() == level ? 1 : 0))
                     .tag("level", level.text()).description("1 for the current level of free disk space; full: writes are rejected").register(registry);
         }
-        Gauge.builder("lynse.disk.free", engine, served(node -> node.health().disk().freeBytes())).baseUnit("bytes").register(registry);
-        Gauge.builder("lynse.disk.soft.free", engine, served(node -> node.health().disk().watermarks().softFreeBytes()))
+        Gauge.builder("lynse.disk.free", engine, unlessQuarantined(node -> node.health().disk().freeBytes())).baseUnit("bytes").register(registry);
+        Gauge.builder("lynse.disk.soft.free", engine, unlessQuarantined(node -> node.health().disk().watermarks().softFreeBytes()))
                 .baseUnit("bytes").description("free space below which the disk level is low").register(registry);
-        Gauge.builder("lynse.disk.hard.free", engine, served(node -> node.health().disk().watermarks().hardFreeBytes()))
+        Gauge.builder("lynse.disk.hard.free", engine, unlessQuarantined(node -> node.health().disk().watermarks().hardFreeBytes()))
                 .baseUnit("bytes").description("free space below which writes are rejected").register(registry);
     }
 
-    private void log(MeterRegistry registry) {
-        Gauge.builder("lynse.log", engine, served(node -> node.health().keptLog().bytes())).baseUnit("bytes").description("total size of the log segments").register(registry);
-        held(registry, "checkpoint", Claim.Checkpoint.class);
-        held(registry, "follower", Claim.Follower.class);
-        held(registry, "pin", Claim.Pin.class);
+    private void bindLogMetrics(MeterRegistry registry) {
+        Gauge.builder("lynse.log", engine, unlessQuarantined(node -> node.health().retainedLog().bytes())).baseUnit("bytes").description("total size of the log segments").register(registry);
+        bindRetainedLog(registry, "checkpoint", RetentionClaim.Checkpoint.class);
+        bindRetainedLog(registry, "follower", RetentionClaim.Follower.class);
+        bindRetainedLog(registry, "pin", RetentionClaim.Pin.class);
     }
 
-    private void held(MeterRegistry registry, String holder, Class<? extends Claim> kind) {
-        Gauge.builder("lynse.log.held", engine, served(node -> node.health().keptLog().bytesFor(kind))).baseUnit("bytes").tag("holder", holder)
+    private void bindRetainedLog(MeterRegistry registry, String holder, Class<? extends RetentionClaim> kind) {
+        Gauge.builder("lynse.log.held", engine, unlessQuarantined(node -> node.health().retainedLog().bytesFor(kind))).baseUnit("bytes").tag("holder", holder)
                 .description("log bytes retained for crash recovery, the slowest follower, or a snapshot or backup").register(registry);
     }
 
     /** Wraps a gauge so that it reports NaN while the node's data is corrupt or being replaced. */
-    private static ToDoubleFunction<Engine> served(ToDoubleFunction<Engine> value) {
+    private static ToDoubleFunction<Engine> unlessQuarantined(ToDoubleFunction<Engine> value) {
         return node -> node.quarantine() != null ? Double.NaN : value.applyAsDouble(node);
     }
 

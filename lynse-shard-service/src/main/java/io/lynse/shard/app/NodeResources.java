@@ -1,17 +1,17 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.EngineResources;
-import io.lynse.storage.resource.RateLimit;
+import io.lynse.storage.resource.RateLimiter;
 
 /**
  * The thread pools, memory budgets and rate limits of the process. All replicas that the process hosts share them.
  *
  * @param snapshotRate limits the bytes that the process sends to all snapshot receivers together
  */
-record NodeResources(EngineResources engines, RateLimit snapshotRate) implements AutoCloseable {
+record NodeResources(EngineResources engines, RateLimiter snapshotRate) implements AutoCloseable {
 
     static NodeResources create(ShardSettings settings) {
-        var snapshotRate = new RateLimit(settings.catchUp().bytesPerSecond(), System::nanoTime);
+        var snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         return new NodeResources(new EngineResources(settings.engine()), snapshotRate);
     }
 

@@ -38,7 +38,7 @@ public final class ShardMain implements Callable<Integer> {
 
     public static void main(String[] args) {
         if (args.length > 0 && args[0].equals(BENCH)) System.exit(BenchLauncher.run(Arrays.copyOfRange(args, 1, args.length)));
-        var main = new ShardMain(FailedMember::watch);
+        var main = new ShardMain(FatalErrorShutdown::startMonitor);
         int code = ServeCommand.run(main, main.options, List.of(args), System.getenv());
         // On success, the server's threads keep the process running.
         if (code != 0) System.exit(code);
@@ -51,7 +51,7 @@ public final class ShardMain implements Callable<Integer> {
             started.accept(options.application(ShardNode.class, properties()).run());
             return 0;
         } catch (RuntimeException failed) {
-            System.err.println("lynse serve: " + StartupFailure.explain(failed));
+            System.err.println("lynse serve: " + ShardStartupFailure.explain(failed));
             return 1;
         }
     }

@@ -4,23 +4,23 @@ import io.lynse.engine.Engine;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RequestBudgets;
-import io.lynse.http.app.ServiceFace;
+import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.database.CollectionLimits;
 import io.lynse.shard.database.EngineBackend;
 import io.lynse.shard.grpc.Credentials;
-import io.lynse.shard.grpc.FileCalls;
+import io.lynse.shard.grpc.GrpcSnapshotSources;
 import io.lynse.shard.grpc.GrpcSettings;
-import io.lynse.shard.grpc.HttpCalls;
-import io.lynse.shard.grpc.OwnerCalls;
-import io.lynse.shard.grpc.PeerCalls;
+import io.lynse.shard.grpc.GrpcWebBridge;
+import io.lynse.shard.grpc.GrpcGroupMetadata;
+import io.lynse.shard.grpc.GrpcPeers;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
 import io.lynse.shard.replica.MemberDriver;
-import io.lynse.shard.replica.Refill;
+import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
@@ -79,7 +79,7 @@ public class ShardNode {
             DataDirectory.adoptCopy(directory, METADATA).ifPresent(original -> log.atWarn()
                     .addKeyValue("directory", directory).addKeyValue("original", original).log("assigned a new node id to a copied data directory"));
         } catch (DataDirectoryException unusable) {
-            throw new StartupFailure(String.valueOf(unusable.getMessage()), unusable);
+            throw new ShardStartupFailure(String.valueOf(unusable.getMessage()), unusable);
         }
     }
 
@@ -88,7 +88,7 @@ public class ShardNode {
         try {
             return NodeMembership.open(engine.directory(), engine.nodeId(), engine.quarantine() != null || engine.lastLsn().value() > 0);
         } catch (IOException unusable) {
-            throw new StartupFailure(String.valueOf(unusable.getMessage()), unusable);
+            throw new ShardStartupFailure(String.valueOf(unusable.getMessage()), unusable);
         }
     }
 
@@ -100,20 +100,20 @@ public class ShardNode {
     /** The owner is idle until this node is made a metadata owner. */
     @Bean
     MetadataOwner owner(Engine engine, Credentials credentials) {
-        Path folder = engine.directory().resolve(METADATA);
+        Path metadataDirectory = engine.directory().resolve(METADATA);
         try {
-            return MetadataOwner.start(folder, engine.nodeId(), OwnerSettings.DEFAULT, credentials.channels());
+            return MetadataOwner.start(metadataDirectory, engine.nodeId(), OwnerSettings.DEFAULT, credentials.channels());
         } catch (IOException unusable) {
-            throw new StartupFailure("cannot open the cluster metadata in " + folder + ": " + unusable.getMessage(), unusable);
-        } catch (RuntimeException damaged) { // Ratis reports corrupt files with unchecked exceptions
-            throw new StartupFailure("the cluster metadata in " + folder + " is corrupt: " + damaged.getMessage()
-                    + ". If other metadata owners are intact, move that directory away and this node will fetch the metadata from them", damaged);
+            throw new ShardStartupFailure("cannot open the cluster metadata in " + metadataDirectory + ": " + unusable.getMessage(), unusable);
+        } catch (RuntimeException corrupt) { // Ratis reports corrupt files with unchecked exceptions
+            throw new ShardStartupFailure("the cluster metadata in " + metadataDirectory + " is corrupt: " + corrupt.getMessage()
+                    + ". If other metadata owners are intact, move that directory away and this node will fetch the metadata from them", corrupt);
         }
     }
 
     @Bean
-    FileCalls files(Engine engine, Credentials credentials) {
-        return new FileCalls(engine.nodeId(), credentials.channels());
+    GrpcSnapshotSources files(Engine engine, Credentials credentials) {
+        return new GrpcSnapshotSources(engine.nodeId(), credentials.channels());
     }
 
     @Bean
@@ -122,22 +122,22 @@ public class ShardNode {
     }
 
     @Bean
-    PeerCalls peers(Credentials credentials) {
-        return new PeerCalls(credentials.channels());
+    GrpcPeers peers(Credentials credentials) {
+        return new GrpcPeers(credentials.channels());
     }
 
     @Bean
-    OwnerCalls metadataOfTheGroup(Credentials credentials) {
-        return new OwnerCalls(credentials.channels());
+    GrpcGroupMetadata metadataOfTheGroup(Credentials credentials) {
+        return new GrpcGroupMetadata(credentials.channels());
     }
 
     /** The member resumes its previous membership, or waits for its first view. */
     @Bean
     MemberDriver member(
-            Engine engine, NodeMembership membership, CatchUp catchUp, FileCalls files, HybridClock clock, PeerCalls peers, OwnerCalls metadata,
+            Engine engine, NodeMembership membership, CatchUp catchUp, GrpcSnapshotSources files, HybridClock clock, GrpcPeers peers, GrpcGroupMetadata metadata,
             ShardSettings settings) {
         return MemberDriver.start(
-                engine.storage(), membership, new Refill(engine.storage(), catchUp, files, clock), peers, metadata, settings.replication(),
+                engine.storage(), membership, new ReplicaRebuild(engine.storage(), catchUp, files, clock), peers, metadata, settings.replication(),
                 System::nanoTime);
     }
 
@@ -160,8 +160,8 @@ public class ShardNode {
 
     /** Serves gRPC calls over HTTP for coordinators that cannot reach the gRPC port. */
     @Bean
-    ServletRegistrationBean<HttpCalls> httpCalls(GrpcLifecycle grpc) {
-        return new ServletRegistrationBean<>(new HttpCalls(grpc::server), GrpcWeb.PATH + "/*");
+    ServletRegistrationBean<GrpcWebBridge> httpCalls(GrpcLifecycle grpc) {
+        return new ServletRegistrationBean<>(new GrpcWebBridge(grpc::server), GrpcWeb.PATH + "/*");
     }
 
     @Bean
@@ -169,31 +169,31 @@ public class ShardNode {
         return new DrainLifecycle(member, owner, settings.stopWait());
     }
 
-    /** The node is ready once both listeners are up, because engine recovery finishes earlier. A quarantined node stays alive to report the problem, but is never ready. A node whose member has failed is not ready either, until {@link FailedMember} stops it. */
+    /** The node is ready once both listeners are up, because engine recovery finishes earlier. A quarantined node stays alive to report the problem, but is never ready. A node whose member has failed is not ready either, until {@link FatalErrorShutdown} stops it. */
     @Bean
-    ServiceFace face(ShardSettings settings, GrpcLifecycle grpc, Engine engine, MemberDriver member, MetadataOwner owner) {
-        return ServiceFace.node(
-                settings.dataDir(), () -> grpc.isRunning() && engine.quarantine() == null && member.failure() == null && !owner.ended(),
-                () -> state(engine, member, owner));
+    ServiceInfo face(ShardSettings settings, GrpcLifecycle grpc, Engine engine, MemberDriver member, MetadataOwner owner) {
+        return ServiceInfo.node(
+                settings.dataDir(), () -> grpc.isRunning() && engine.quarantine() == null && member.failure() == null && !owner.hasFailed(),
+                () -> readinessDetails(engine, member, owner));
     }
 
     /** Returns the details for the readiness response. A node with a full disk still serves reads, and one failed collection does not affect the others. Such a node is ready, and these details describe what is degraded. */
-    private static Map<String, Object> state(Engine engine, MemberDriver member, MetadataOwner owner) {
-        String trouble = engine.health().trouble();
-        if (member.failure() != null) trouble = "replication stopped after a fatal error, and the process will exit to be restarted: " + member.failure();
-        if (trouble == null && owner.ended()) trouble = "this node's metadata owner has stopped; check the log and restart the node";
-        var state = new TreeMap<String, Object>();
-        if (trouble != null) state.put("trouble", trouble);
-        if (engine.quarantine() != null) return state;
+    private static Map<String, Object> readinessDetails(Engine engine, MemberDriver member, MetadataOwner owner) {
+        String problem = engine.health().fatalFailure();
+        if (member.failure() != null) problem = "replication stopped after a fatal error, and the process will exit to be restarted: " + member.failure();
+        if (problem == null && owner.hasFailed()) problem = "this node's metadata owner has stopped; check the log and restart the node";
+        var details = new TreeMap<String, Object>();
+        if (problem != null) details.put("trouble", problem);
+        if (engine.quarantine() != null) return details;
         String disk = engine.health().isStalled() ? "log waits for room" : engine.health().disk().level().text();
         if (!disk.equals("ok")) {
-            state.put("disk", disk);
-            state.put("disk_free_bytes", engine.health().disk().freeBytes());
+            details.put("disk", disk);
+            details.put("disk_free_bytes", engine.health().disk().freeBytes());
         }
         var unavailable = new TreeMap<String, Object>();
         engine.health().unavailableCollections().forEach((name, reason) -> unavailable.put(name.toString(), reason));
-        if (!unavailable.isEmpty()) state.put("unavailable_collections", unavailable);
-        return state;
+        if (!unavailable.isEmpty()) details.put("unavailable_collections", unavailable);
+        return details;
     }
 
     @Bean

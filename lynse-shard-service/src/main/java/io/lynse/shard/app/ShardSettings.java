@@ -67,7 +67,7 @@ public record ShardSettings(
     EngineSettings engine() {
         EngineSettings settings = EngineSettings.of(dataDir).withKernels(kernels).withWarmUp(warmUp).withRetention(retention());
         if (scrubMbPerSec != null) settings = settings.withScrubBytesPerSecond(scrubMbPerSec * BYTES_PER_MB);
-        return diskSoftFree == null || diskHardFree == null ? settings : settings.withMarks(new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes()));
+        return diskSoftFree == null || diskHardFree == null ? settings : settings.withWatermarks(new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes()));
     }
 
     ReplicationSettings replication() {

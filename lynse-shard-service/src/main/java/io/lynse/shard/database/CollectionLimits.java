@@ -28,8 +28,8 @@ public record CollectionLimits(long vectorsMax, long vectorBytesMax) {
         if (vectorBytesMax > 0 && bytes > vectorBytesMax) throw exceeded("vector bytes", bytes, "max_collection_vector_bytes", vectorBytesMax);
     }
 
-    private static LynseException exceeded(String what, long would, String limit, long max) {
+    private static LynseException exceeded(String what, long resulting, String limit, long max) {
         return new LynseException(LynseError.invalid(
-                "vectors", "Invalid argument: collection " + what + " " + would + " would exceed server " + limit + " " + max));
+                "vectors", "Invalid argument: collection " + what + " " + resulting + " would exceed server " + limit + " " + max));
     }
 }

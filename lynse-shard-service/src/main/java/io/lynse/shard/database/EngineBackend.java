@@ -21,7 +21,7 @@ public final class EngineBackend {
      */
     public static Backend create(Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
         clock.observe(engine.largestStamp());
-        var entries = new OwnEntries(new StandaloneWriter(engine, membership));
+        var entries = new StandaloneEntries(new StandaloneWriter(engine, membership));
         var catalog = new EngineCatalog(engine, membership, entries);
         return new Backend(
                 catalog,

@@ -11,7 +11,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.storage.entry.Applied.CollectionChanged;
+import io.lynse.storage.entry.ApplyResult.CollectionChanged;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
@@ -29,9 +29,9 @@ final class EngineCatalog implements CatalogOperations {
 
     private final Engine engine;
     private final NodeMembership membership;
-    private final OwnEntries entries;
+    private final StandaloneEntries entries;
 
-    EngineCatalog(Engine engine, NodeMembership membership, OwnEntries entries) {
+    EngineCatalog(Engine engine, NodeMembership membership, StandaloneEntries entries) {
         this.engine = engine;
         this.membership = membership;
         this.entries = entries;
@@ -55,13 +55,13 @@ final class EngineCatalog implements CatalogOperations {
         try {
             entries.apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(database).build(), deadline);
         } catch (LynseException failed) {
-            throw replaced ? failed.after(DROPPED_NOT_RECREATED) : failed;
+            throw replaced ? failed.afterCompletedStep(DROPPED_NOT_RECREATED) : failed;
         }
     }
 
     @Override
     public void dropDatabase(String database, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         if (!databaseExists(database)) return;
         entries.apply(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(database).build(), deadline);
     }
@@ -84,17 +84,17 @@ final class EngineCatalog implements CatalogOperations {
     public CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         Catalog catalog = engine.catalog();
         CollectionInfo existing = catalog.find(name).orElse(null);
-        if (existing == null || dropIfExists) membership.requireAlone();
+        if (existing == null || dropIfExists) membership.requireStandalone();
         requireDatabase(catalog, name.database());
         if (existing != null) {
             if (!dropIfExists) return requireSameElementType(existing, spec);
-            spec.requirePossible(); // validate before the old collection is dropped
+            spec.requireValid(); // validate before the old collection is dropped
             dropCollection(name, deadline);
         }
         try {
             return createCollection(name, spec, deadline);
         } catch (LynseException failed) {
-            throw existing != null ? failed.after(DROPPED_NOT_RECREATED) : failed;
+            throw existing != null ? failed.afterCompletedStep(DROPPED_NOT_RECREATED) : failed;
         }
     }
 
@@ -106,7 +106,7 @@ final class EngineCatalog implements CatalogOperations {
                 .setElementType(Wire.elementType(spec.elementType()));
         if (spec.description() != null) create.setDescription(spec.description());
         try {
-            return OwnEntries.expect(CollectionChanged.class, entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline)).info();
+            return StandaloneEntries.expect(CollectionChanged.class, entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline)).info();
         } catch (LynseException raced) {
             // Another client created the collection first, so open that one.
             if (raced.error() instanceof LynseError.AlreadyExists) return requireSameElementType(describeCollection(name), spec);
@@ -129,7 +129,7 @@ final class EngineCatalog implements CatalogOperations {
 
     @Override
     public void dropCollection(CollectionName name, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         Catalog catalog = engine.catalog();
         requireDatabase(catalog, name.database());
         CollectionInfo existing = catalog.find(name).orElse(null);
@@ -139,7 +139,7 @@ final class EngineCatalog implements CatalogOperations {
 
     @Override
     public void updateDescription(CollectionName name, String description, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         var update = UpdateCollection.newBuilder().setCollectionId(collectionId(name).value()).setDescription(description);
         entries.apply(EntryType.UPDATE_COLLECTION, update.build(), deadline);
     }

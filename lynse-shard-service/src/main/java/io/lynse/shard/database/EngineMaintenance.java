@@ -10,9 +10,9 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.IndexMode;
 import io.lynse.model.IndexParameters;
-import io.lynse.shard.entry.IndexWait;
+import io.lynse.shard.entry.IndexBuildWaiter;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.storage.entry.Applied.RowsCompacted;
+import io.lynse.storage.entry.ApplyResult.RowsCompacted;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.EntryType;
@@ -27,9 +27,9 @@ final class EngineMaintenance implements MaintenanceOperations {
     private final Engine engine;
     private final NodeMembership membership;
     private final EngineCatalog catalog;
-    private final OwnEntries entries;
+    private final StandaloneEntries entries;
 
-    EngineMaintenance(Engine engine, NodeMembership membership, EngineCatalog catalog, OwnEntries entries) {
+    EngineMaintenance(Engine engine, NodeMembership membership, EngineCatalog catalog, StandaloneEntries entries) {
         this.engine = engine;
         this.membership = membership;
         this.catalog = catalog;
@@ -43,7 +43,7 @@ final class EngineMaintenance implements MaintenanceOperations {
      */
     @Override
     public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         CollectionId collection = catalog.collectionId(name);
         var setting = IndexSetting.newBuilder();
         if (mode != null) {
@@ -53,7 +53,7 @@ final class EngineMaintenance implements MaintenanceOperations {
             setting.setMode(mode.text()).setParameters(IndexWire.message(parameters));
         }
         entries.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(collection.value()).setIndex(setting).build(), deadline);
-        IndexState state = IndexWait.until(engine.indexBuilt(collection), deadline).orElseThrow(() -> new LynseException(
+        IndexState state = IndexBuildWaiter.await(engine.indexBuilt(collection), deadline).orElseThrow(() -> new LynseException(
                 new LynseError.OutcomeUnknown("the index " + (mode == null ? "" : mode.text() + " ") + "is not built yet ("
                         + engine.indexState(collection).text() + "); the build goes on")));
         IndexState.Problem problem = state.problem();
@@ -62,9 +62,9 @@ final class EngineMaintenance implements MaintenanceOperations {
 
     @Override
     public long compact(CollectionName name, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         Compact compact = Compact.newBuilder().setCollectionId(catalog.collectionId(name).value()).build();
-        return OwnEntries.expect(RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline)).removed();
+        return StandaloneEntries.expect(RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline)).removed();
     }
 
     /** Acknowledged writes are already fsynced in the log, so only a checkpoint has work to do. */

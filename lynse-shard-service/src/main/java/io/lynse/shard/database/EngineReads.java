@@ -9,7 +9,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
@@ -30,8 +30,8 @@ final class EngineReads implements ReadOperations {
     }
 
     @Override
-    public Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Reading reading, Deadline deadline) {
-        membership.tellWhatIsRead(reading);
+    public Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        membership.checkDirectRead(reading);
         Rows rows = engine.read(catalog.collectionId(name), selection, withVectors, withFields, memory, deadline);
         if (selection instanceof RowSelection.ById(Ids wanted)) requireAllFound(wanted, rows);
         return rows;
@@ -47,14 +47,14 @@ final class EngineReads implements ReadOperations {
     }
 
     @Override
-    public boolean hasRow(CollectionName name, Ids id, Reading reading, Deadline deadline) {
-        membership.tellWhatIsRead(reading);
+    public boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
+        membership.checkDirectRead(reading);
         return engine.hasRow(catalog.collectionId(name), id.get(0));
     }
 
     @Override
-    public CollectionStats stats(CollectionName name, boolean withFieldNames, Reading reading, Deadline deadline) {
-        membership.tellWhatIsRead(reading);
+    public CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
+        membership.checkDirectRead(reading);
         return engine.stats(catalog.collectionId(name), withFieldNames);
     }
 }

@@ -7,7 +7,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
 import io.lynse.shard.membership.NodeMembership;
 
@@ -25,15 +25,15 @@ final class EngineSearch implements SearchOperations {
     }
 
     @Override
-    public SearchResult search(CollectionName name, Query query, RequestMemory memory, Reading reading, Deadline deadline) {
-        membership.tellWhatIsRead(reading);
+    public SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        membership.checkDirectRead(reading);
         CollectionId collection = catalog.collectionId(name);
         return new SearchResult(engine.search(collection, query, memory, deadline), engine.stats(collection, false).holdsTextIds());
     }
 
     @Override
-    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, Reading reading, Deadline deadline) {
-        membership.tellWhatIsRead(reading);
+    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline) {
+        membership.checkDirectRead(reading);
         CollectionId collection = catalog.collectionId(name);
         return new BatchSearchResult(engine.batchSearch(collection, queries, options, memory, deadline), engine.stats(collection, false).holdsTextIds());
     }

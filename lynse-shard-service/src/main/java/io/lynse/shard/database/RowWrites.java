@@ -19,7 +19,7 @@ import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.storage.entry.Applied.RowsWritten;
+import io.lynse.storage.entry.ApplyResult.RowsWritten;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
@@ -33,11 +33,11 @@ final class RowWrites implements WriteOperations {
     private final Engine engine;
     private final NodeMembership membership;
     private final EngineCatalog catalog;
-    private final OwnEntries entries;
+    private final StandaloneEntries entries;
     private final HybridClock clock;
     private final CollectionLimits limits;
 
-    RowWrites(Engine engine, NodeMembership membership, EngineCatalog catalog, OwnEntries entries, HybridClock clock, CollectionLimits limits) {
+    RowWrites(Engine engine, NodeMembership membership, EngineCatalog catalog, StandaloneEntries entries, HybridClock clock, CollectionLimits limits) {
         this.engine = engine;
         this.membership = membership;
         this.catalog = catalog;
@@ -48,23 +48,23 @@ final class RowWrites implements WriteOperations {
 
     @Override
     public Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         CollectionInfo collection = catalog.describeCollection(name);
         if (batch.count() == 0) return Ids.NONE;
         checkBatch(collection, batch);
-        RequestId request = key == null ? nameless() : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
+        RequestId request = key == null ? randomRequestId() : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
         // A retry changes nothing, so it cannot exceed a limit.
-        if (key == null || !engine.knows(request)) checkLimits(collection, batch);
+        if (key == null || !engine.isDuplicate(request)) checkLimits(collection, batch);
         BulkMessage rows = Wire.rowsEntry(collection.id(), batch, clock.next(), request);
-        return OwnEntries.expect(RowsWritten.class, entries.apply(EntryType.WRITE_ROWS, rows, memory, deadline)).ids();
+        return StandaloneEntries.expect(RowsWritten.class, entries.apply(EntryType.WRITE_ROWS, rows, memory, deadline)).ids();
     }
 
     /** Validates a batch early. The same rules run at apply time, but a rejection there is cached and uses up the idempotency key. */
     private static void checkBatch(CollectionInfo collection, RowBatch batch) {
         int dimension = collection.dimension();
-        int given = batch.vectors().dimension();
-        if (dimension != 0 && dimension != given) {
-            throw new LynseException(LynseError.invalid("vectors", "Dimension mismatch: expected " + dimension + ", got " + given));
+        int actual = batch.vectors().dimension();
+        if (dimension != 0 && dimension != actual) {
+            throw new LynseException(LynseError.invalid("vectors", "Dimension mismatch: expected " + dimension + ", got " + actual));
         }
         BatchRules.check(batch, collection.elementType());
     }
@@ -90,15 +90,15 @@ final class RowWrites implements WriteOperations {
 
     @Override
     public void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
-        membership.requireAlone();
+        membership.requireStandalone();
         CollectionId collection = catalog.collectionId(name);
         if (ids.size() == 0) return;
-        RequestId request = key == null ? nameless() : new RequestId(key.writeId(collection, ""), RequestDigest.of(ids, deleted));
+        RequestId request = key == null ? randomRequestId() : new RequestId(key.writeId(collection, ""), RequestDigest.of(ids, deleted));
         entries.apply(EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request), deadline);
     }
 
     /** Returns a random id for a request without an idempotency key. */
-    private static RequestId nameless() {
+    private static RequestId randomRequestId() {
         UUID id = UUID.randomUUID();
         byte[] bytes = ByteBuffer.allocate(RequestId.WRITE_ID_BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
         return new RequestId(bytes, 0);

@@ -9,7 +9,7 @@ import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.replica.MemberDriver;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedWriter extends EntryWriter {
 
     /** The reply to a retry that is outside the deduplication window. Applying it again could undo newer writes. */
-    private static final Applied OUTSIDE_DEDUPLICATION_WINDOW = new Applied(Lsn.NONE, new Applied.Refused(
+    private static final ApplyResult OUTSIDE_DEDUPLICATION_WINDOW = new ApplyResult(Lsn.NONE, new ApplyResult.Rejected(
             new LynseError.OutcomeUnknown("Write outcome unknown: the retry is outside the deduplication window. Read the rows to check.")));
 
     private final Engine engine;
@@ -44,15 +44,15 @@ public final class ReplicatedWriter extends EntryWriter {
     }
 
     @Override
-    CompletableFuture<Applied> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
-        EntryCheck.requireReplicable(entry);
+    CompletableFuture<ApplyResult> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        EntryValidator.requireReplicable(entry);
         Lsn retrySince = conditions.retrySince();
-        if (retrySince != null && !engine.remembers(retrySince)) {
-            CompletableFuture<Applied> firstAttempt = engine.log().repeated(entry);
+        if (retrySince != null && !engine.isWithinDeduplicationWindow(retrySince)) {
+            CompletableFuture<ApplyResult> firstAttempt = engine.log().duplicateResult(entry);
             return firstAttempt == null ? CompletableFuture.completedFuture(OUTSIDE_DEDUPLICATION_WINDOW) : firstAttempt;
         }
-        Supplier<CompletableFuture<Applied>> write = () -> member.write(conditions.fence(), entry, memory, deadline);
+        Supplier<CompletableFuture<ApplyResult>> write = () -> member.write(conditions.fence(), entry, memory, deadline);
         LeaseEpoch lease = conditions.lease();
-        return lease == null ? write.get() : leases.change(lease, deadline, write);
+        return lease == null ? write.get() : leases.runChange(lease, deadline, write);
     }
 }

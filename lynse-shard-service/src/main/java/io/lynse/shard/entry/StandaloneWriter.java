@@ -5,7 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,7 +22,7 @@ public final class StandaloneWriter extends EntryWriter {
 
     /** @throws LynseException Conflict if this node is a cluster member; Unavailable if it is joining a cluster */
     @Override
-    CompletableFuture<Applied> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
-        return membership.alone(epoch -> AppliedWait.retaining(memory, () -> engine.submit(epoch, entry)));
+    CompletableFuture<ApplyResult> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        return membership.appendStandalone(epoch -> ApplyWaiter.submitRetaining(memory, () -> engine.submit(epoch, entry)));
     }
 }

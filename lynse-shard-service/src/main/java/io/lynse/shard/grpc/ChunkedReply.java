@@ -11,16 +11,16 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Sends a response that may exceed one message in chunks of at most 1 MiB, {@linkplain PacedReply with flow control}. */
+/** Sends a response that may exceed one message in chunks of at most 1 MiB, {@linkplain FlowControlledReply with flow control}. */
 final class ChunkedReply {
 
     private static final int CHUNK_BYTES_MAX = 1 << 20;
 
-    private final PacedReply<Chunk> call;
+    private final FlowControlledReply<Chunk> call;
 
     /** Must be called before the service method returns. */
     ChunkedReply(StreamObserver<Chunk> reply) {
-        this.call = new PacedReply<>(reply);
+        this.call = new FlowControlledReply<>(reply);
     }
 
     /**
@@ -28,13 +28,13 @@ final class ChunkedReply {
      *
      * @param memory holds the response, and is closed after sending
      */
-    void send(Executor executor, RequestMemory memory, Supplier<BulkMessage> answer) {
+    void send(Executor executor, RequestMemory memory, Supplier<BulkMessage> response) {
         executor.execute(Context.current().wrap(() -> {
             try (memory) {
-                BulkMessage message = answer.get();
+                BulkMessage message = response.get();
                 message.writeTo(new ChunkStream(message.size(), CHUNK_BYTES_MAX, this::emit));
                 call.complete();
-            } catch (IOException gone) {
+            } catch (IOException disconnected) {
                 // The caller disconnected or its deadline passed, so there is no one to notify.
             } catch (RuntimeException failure) {
                 call.fail(failure);

@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
 /** Assembles a chunked request in request memory. An instance serves one call, and gRPC invokes it from one thread at a time. */
 final class ChunkedRequest implements StreamObserver<Chunk> {
 
-    private static final int FIRST_BYTES = 64 * 1024;
+    private static final int INITIAL_CAPACITY = 64 * 1024;
 
     private final long bytesMax;
-    private final Consumer<Gathered> whole;
-    private final Consumer<RuntimeException> failed;
+    private final Consumer<Assembled> onComplete;
+    private final Consumer<RuntimeException> onFailure;
     private final RequestMemory memory;
     private @Nullable ByteBuffer bytes;
-    private boolean over;
+    private boolean finished;
 
     /** The complete request and the memory that holds it. The consumer must close the memory. */
-    record Gathered(ByteBuffer bytes, RequestMemory memory) {
+    record Assembled(ByteBuffer bytes, RequestMemory memory) {
 
         /**
          * Parses the message without copying its large field.
          *
          * @throws LynseException InvalidArgument if the bytes are not a valid message
          */
-        <M> Parsed<M> parsed(Parser<M> parser, int largeField) {
+        <M> Parsed<M> parse(Parser<M> parser, int largeField) {
             try {
                 BulkMessage.Split split = BulkMessage.split(bytes, largeField);
                 return new Parsed<>(parser.parseFrom(split.head()), split.parts().getFirst());
@@ -52,49 +52,49 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
     /**
      * Creates an observer for one request.
      *
-     * @param whole called once when the request is complete
-     * @param failed called once if the request is rejected
+     * @param onComplete called once when the request is complete
+     * @param onFailure called once if the request is rejected
      */
-    ChunkedRequest(RequestMemory memory, long bytesMax, Consumer<Gathered> whole, Consumer<RuntimeException> failed) {
+    ChunkedRequest(RequestMemory memory, long bytesMax, Consumer<Assembled> onComplete, Consumer<RuntimeException> onFailure) {
         this.memory = memory;
         this.bytesMax = bytesMax;
-        this.whole = whole;
-        this.failed = failed;
+        this.onComplete = onComplete;
+        this.onFailure = onFailure;
     }
 
     @Override
     public void onNext(Chunk chunk) {
-        if (over) return;
+        if (finished) return;
         ByteBuffer before = bytes;
         long total = (before == null ? 0L : before.position()) + chunk.getData().size();
         try {
             if (total > bytesMax) throw new LynseException(new LynseError.PayloadTooLarge(total, bytesMax));
-            ByteBuffer into = before == null ? memory.allocate(Math.max(FIRST_BYTES, total)) : before;
-            if (into.capacity() < total) into = memory.grown(into, Math.max(total, Math.min(2L * into.capacity(), bytesMax)));
+            ByteBuffer into = before == null ? memory.allocate(Math.max(INITIAL_CAPACITY, total)) : before;
+            if (into.capacity() < total) into = memory.grow(into, Math.max(total, Math.min(2L * into.capacity(), bytesMax)));
             chunk.getData().copyTo(into);
             bytes = into;
-        } catch (LynseException refused) {
-            end();
-            failed.accept(refused);
+        } catch (LynseException rejected) {
+            abort();
+            onFailure.accept(rejected);
         }
     }
 
     @Override
     public void onError(Throwable cancelled) {
-        end();
+        abort();
     }
 
     @Override
     public void onCompleted() {
-        if (over) return;
-        over = true;
+        if (finished) return;
+        finished = true;
         ByteBuffer all = bytes;
-        whole.accept(new Gathered(all == null ? ByteBuffer.allocate(0) : all.flip(), memory));
+        onComplete.accept(new Assembled(all == null ? ByteBuffer.allocate(0) : all.flip(), memory));
     }
 
-    private void end() {
-        if (over) return;
-        over = true;
+    private void abort() {
+        if (finished) return;
+        finished = true;
         bytes = null;
         memory.close();
     }

@@ -8,8 +8,8 @@ import java.util.function.Function;
 /** The API keys and TLS settings with which this node and its peers authenticate each other. */
 public record Credentials(ApiKeys keys, Tls tls) {
 
-    /** Returns a factory of authenticated channels, see {@link NodeChannels#bearing}. */
+    /** Returns a factory of authenticated channels, see {@link NodeChannels#factory}. */
     public Function<String, ManagedChannel> channels() {
-        return NodeChannels.bearing(keys.own(), tls);
+        return NodeChannels.factory(keys.own(), tls);
     }
 }

@@ -19,9 +19,9 @@ final class Deadlines implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (Context.current().getDeadline() != null) return next.startCall(call, headers);
-        StatusRuntimeException refused = GrpcErrors.toGrpc(LynseError.invalid("deadline", "a call must carry a deadline"));
-        Metadata trailers = refused.getTrailers();
-        call.close(refused.getStatus(), trailers == null ? new Metadata() : trailers);
+        StatusRuntimeException rejection = GrpcErrors.toGrpc(LynseError.invalid("deadline", "a call must carry a deadline"));
+        Metadata trailers = rejection.getTrailers();
+        call.close(rejection.getStatus(), trailers == null ? new Metadata() : trailers);
         return new ServerCall.Listener<>() {};
     }
 

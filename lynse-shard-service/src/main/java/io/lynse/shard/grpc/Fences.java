@@ -35,7 +35,7 @@ final class Fences {
     }
 
     private static Fence fence(String group, long epoch) {
-        return Replies.decoded("fence", () -> new Fence(new ShardGroupId(group), new Epoch(epoch)));
+        return Replies.decode("fence", () -> new Fence(new ShardGroupId(group), new Epoch(epoch)));
     }
 
     /**
@@ -53,8 +53,8 @@ final class Fences {
     }
 
     /** Returns the group's commit LSN from before the first attempt of a retried write, or null if no earlier attempt is in doubt. */
-    static @Nullable Lsn since(io.lynse.wire.v1.Fence fence) {
-        return fence.hasRepeatSince() ? Replies.decoded("repeat_since", () -> new Lsn(fence.getRepeatSince())) : null;
+    static @Nullable Lsn retrySince(io.lynse.wire.v1.Fence fence) {
+        return fence.hasRepeatSince() ? Replies.decode("repeat_since", () -> new Lsn(fence.getRepeatSince())) : null;
     }
 
     /**
@@ -63,6 +63,6 @@ final class Fences {
      * @throws io.lynse.error.LynseException InvalidArgument if the lease epoch is invalid
      */
     static @Nullable LeaseEpoch lease(io.lynse.wire.v1.Fence fence) {
-        return fence.hasUnderLease() ? Replies.decoded("under_lease", () -> new LeaseEpoch(fence.getUnderLease())) : null;
+        return fence.hasUnderLease() ? Replies.decode("under_lease", () -> new LeaseEpoch(fence.getUnderLease())) : null;
     }
 }

@@ -16,12 +16,12 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
-import io.lynse.shard.snapshot.GivenFiles;
-import io.lynse.storage.resource.RateLimit;
+import io.lynse.shard.snapshot.SnapshotLeases;
+import io.lynse.storage.resource.RateLimiter;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc;
@@ -37,43 +37,43 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The node's gRPC listener for the data path, the cluster metadata, health checks and reflection. The data path is also served in-process, for the calls that {@link HttpCalls} forwards from the HTTP port. An instance is started and stopped once. */
+/** The node's gRPC listener for the data path, the cluster metadata, health checks and reflection. The data path is also served in-process, for the calls that {@link GrpcWebBridge} forwards from the HTTP port. An instance is started and stopped once. */
 public final class GrpcServer {
 
-    private static final Duration KEEP_ALIVE_LEAST = Duration.ofSeconds(5);
+    private static final Duration KEEP_ALIVE_MIN = Duration.ofSeconds(5);
     private static final int CONTROL_THREADS = 4;
-    private static final Set<String> CONTROL = Set.of(MetadataOwnerGrpc.SERVICE_NAME, RaftExchangeGrpc.SERVICE_NAME, ReplicationGrpc.SERVICE_NAME);
+    private static final Set<String> CONTROL_SERVICES = Set.of(MetadataOwnerGrpc.SERVICE_NAME, RaftExchangeGrpc.SERVICE_NAME, ReplicationGrpc.SERVICE_NAME);
 
-    private final ExecutorService calls = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
+    private final ExecutorService callExecutor = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
     private final HealthStatusManager health = new HealthStatusManager();
-    private final ExecutorService control = Executors.newFixedThreadPool(CONTROL_THREADS, Thread.ofPlatform().name("control-", 0).factory());
-    private final StaleCalls stale = new StaleCalls();
+    private final ExecutorService controlExecutor = Executors.newFixedThreadPool(CONTROL_THREADS, Thread.ofPlatform().name("control-", 0).factory());
+    private final StaleEpochCounter staleEpochCounter = new StaleEpochCounter();
     private final MemberDriver member;
     private final OwnerService owners;
     private final ReplicationService replication;
-    private final GivenFiles givenFiles;
+    private final SnapshotLeases snapshotLeases;
     private final Server server;
     private final Server local;
-    private final ManagedChannel toLocal;
+    private final ManagedChannel localChannel;
 
-    private GrpcServer(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories, GrpcSettings settings,
-            CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, String version, InetSocketAddress address) {
-        var shard = new ShardService(engine, membership, member, memories, settings.entryBytes(), version, stale, calls);
-        this.owners = new OwnerService(owner, () -> cluster(membership), credentials.channels());
+    private GrpcServer(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memoryFactory, GrpcSettings settings,
+            CatchUpSettings catchUp, RateLimiter snapshotRate, Credentials credentials, String version, InetSocketAddress address) {
+        var shard = new ShardService(engine, membership, member, memoryFactory, settings.entryBytes(), version, staleEpochCounter, callExecutor);
+        this.owners = new OwnerService(owner, () -> clusterId(membership), credentials.channels());
         this.member = member;
         this.replication = new ReplicationService(member);
-        this.givenFiles = new GivenFiles(engine.storage()::give, catchUp, System::nanoTime);
-        var files = new FilesService(
-                givenFiles, member::requireLeading, snapshotRate, calls);
-        var key = new KeyCheck(credentials.keys());
+        this.snapshotLeases = new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
+        var files = new SnapshotService(
+                snapshotLeases, member::requirePrimary, snapshotRate, callExecutor);
+        var key = new ApiKeyInterceptor(credentials.keys());
         this.server = NettyServerBuilder.forAddress(address, credentials.tls().server())
-                .executor(calls)
-                .callExecutor(new ControlFirst())
+                .executor(callExecutor)
+                .callExecutor(new ControlExecutorSupplier())
                 .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
                 // Coordinators and other nodes send keepalive pings on idle connections.
-                .permitKeepAliveTime(KEEP_ALIVE_LEAST.toSeconds(), TimeUnit.SECONDS)
+                .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .addService(ServerInterceptors.interceptForward(shard, key, new Deadlines(), stale))
+                .addService(ServerInterceptors.interceptForward(shard, key, new Deadlines(), staleEpochCounter))
                 .addService(ServerInterceptors.interceptForward(files, key, new Deadlines()))
                 .addService(ServerInterceptors.interceptForward(replication, key))
                 .addService(ServerInterceptors.interceptForward(owners, key, new Deadlines()))
@@ -83,45 +83,45 @@ public final class GrpcServer {
                 .build();
         String name = InProcessServerBuilder.generateName();
         // The HTTP layer has already checked the API key.
-        this.local = InProcessServerBuilder.forName(name).executor(calls).addService(ServerInterceptors.interceptForward(shard, new Deadlines(), stale)).build();
-        this.toLocal = InProcessChannelBuilder.forName(name).executor(calls).build();
+        this.local = InProcessServerBuilder.forName(name).executor(callExecutor).addService(ServerInterceptors.interceptForward(shard, new Deadlines(), staleEpochCounter)).build();
+        this.localChannel = InProcessChannelBuilder.forName(name).executor(callExecutor).build();
     }
 
     /** Starts a server whose snapshot rate limit is not shared with other replicas. */
-    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories,
+    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memoryFactory,
             GrpcSettings settings, CatchUpSettings catchUp, Credentials credentials, String version, InetSocketAddress address) throws IOException {
-        var snapshotRate = new RateLimit(catchUp.bytesPerSecond(), System::nanoTime);
-        return start(engine, membership, member, owner, memories, settings, catchUp, snapshotRate, credentials, version, address);
+        var snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
+        return start(engine, membership, member, owner, memoryFactory, settings, catchUp, snapshotRate, credentials, version, address);
     }
 
     /**
      * Starts serving, and listens on the network unless the settings disable it.
      *
-     * @param memories creates the request memory of each call
+     * @param memoryFactory creates the request memory of each call
      * @throws IOException if the port is in use
      */
-    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memories,
-            GrpcSettings settings, CatchUpSettings catchUp, RateLimit snapshotRate, Credentials credentials, String version, InetSocketAddress address) throws IOException {
-        var started = new GrpcServer(engine, membership, member, owner, memories, settings, catchUp, snapshotRate, credentials, version, address);
+    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memoryFactory,
+            GrpcSettings settings, CatchUpSettings catchUp, RateLimiter snapshotRate, Credentials credentials, String version, InetSocketAddress address) throws IOException {
+        var started = new GrpcServer(engine, membership, member, owner, memoryFactory, settings, catchUp, snapshotRate, credentials, version, address);
         if (settings.enabled()) started.server.start();
         started.local.start();
         started.health.setStatus("", ServingStatus.SERVING);
         return started;
     }
 
-    private static @Nullable String cluster(NodeMembership membership) {
-        Standing.Place place = membership.situation().standing().place();
-        return place == null ? null : place.view().clusterId();
+    private static @Nullable String clusterId(NodeMembership membership) {
+        PersistentState.Assignment assignment = membership.state().persistent().assignment();
+        return assignment == null ? null : assignment.view().clusterId();
     }
 
     /** Returns an in-process channel to this node's data path, which needs no API key. */
     Channel local() {
-        return toLocal;
+        return localChannel;
     }
 
     /** Returns the number of calls rejected since startup because they carried an old epoch. */
     public long staleCalls() {
-        return stale.count();
+        return staleEpochCounter.count();
     }
 
     /** Returns the bound port, or -1 if the server is not listening. */
@@ -130,35 +130,35 @@ public final class GrpcServer {
     }
 
     /** Stops accepting calls, waits up to the timeout for running calls, and then cancels them. */
-    public void stop(Duration patience) {
+    public void stop(Duration timeout) {
         health.enterTerminalState();
         owners.endWatches();
         server.shutdown();
-        if (!member.leadsOthers()) replication.endCalls(); // a primary keeps them open, because replicas acknowledge in-flight writes over them
+        if (!member.hasInSyncReplicas()) replication.endCalls(); // a primary keeps them open, because replicas acknowledge in-flight writes over them
         local.shutdown();
         try {
-            if (!server.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
             }
-        } catch (InterruptedException hurried) {
+        } catch (InterruptedException interrupted) {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
         // In-process calls have had the same grace period.
         local.shutdownNow();
-        toLocal.shutdownNow();
-        calls.shutdown();
-        control.shutdown();
+        localChannel.shutdownNow();
+        callExecutor.shutdown();
+        controlExecutor.shutdown();
         owners.close();
-        givenFiles.close();
+        snapshotLeases.close();
     }
 
     /** Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls. */
-    private final class ControlFirst implements ServerCallExecutorSupplier {
+    private final class ControlExecutorSupplier implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
             String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-            return CONTROL.contains(service) ? control : null;
+            return CONTROL_SERVICES.contains(service) ? controlExecutor : null;
         }
     }
 }

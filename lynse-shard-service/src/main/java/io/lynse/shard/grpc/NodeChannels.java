@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeChannels {
 
     private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2); // an unreachable machine never responds
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2); // an unreachable machine never responds
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
-    private static final Duration KEEP_ALIVE_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(3);
 
     private NodeChannels() {}
 
@@ -48,13 +48,13 @@ public final class NodeChannels {
      * @param apiKey sent with every call, or null
      * @param tls the TLS settings; if this node has a certificate, all nodes of its cluster are assumed to have one
      */
-    public static Function<String, ManagedChannel> bearing(@Nullable String apiKey, Tls tls) {
-        ChannelCredentials credentials = tls.certified() ? tls.client() : InsecureChannelCredentials.create();
+    public static Function<String, ManagedChannel> factory(@Nullable String apiKey, Tls tls) {
+        ChannelCredentials credentials = tls.hasCertificate() ? tls.client() : InsecureChannelCredentials.create();
         return address -> {
             var builder = NettyChannelBuilder.forTarget(target(address), credentials)
-                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(CONNECT_MAX.toMillis()))
+                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(CONNECT_TIMEOUT.toMillis()))
                     .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
-                    .keepAliveTimeout(KEEP_ALIVE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .keepAliveWithoutCalls(true); // channels between metadata owners are idle until an election, and must work then
             if (apiKey != null) {
                 var headers = new Metadata();

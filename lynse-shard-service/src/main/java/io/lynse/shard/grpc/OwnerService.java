@@ -12,7 +12,7 @@ import io.lynse.metadata.wire.ChangeWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.shard.owner.ImageHistory;
 import io.lynse.shard.owner.MetadataOwner;
-import io.lynse.shard.owner.Proposed;
+import io.lynse.shard.owner.ProposalResult;
 import io.lynse.wire.v1.ChangeOwnersRequest;
 import io.lynse.wire.v1.DescribeOwnerRequest;
 import io.lynse.wire.v1.JoinOwnersRequest;
@@ -49,7 +49,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     private final MetadataOwner owner;
     private final Supplier<@Nullable String> memberOf;
     private final Function<String, ManagedChannel> connect;
-    private final Map<String, ManagedChannel> leaders = new ConcurrentHashMap<>();
+    private final Map<String, ManagedChannel> leaderChannels = new ConcurrentHashMap<>();
     private volatile boolean stopping;
 
     /**
@@ -66,7 +66,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
 
     @Override
     public void describe(DescribeOwnerRequest request, StreamObserver<OwnerReport> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
             String cluster = memberOf.get();
             return owner.describe().toBuilder().setMemberOf(cluster == null ? "" : cluster).build();
         });
@@ -76,22 +76,22 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     @Override
     public void missesLeader(MissesLeaderRequest request, StreamObserver<MissesLeaderReply> reply) {
         var call = Replies.toleratingCancel(reply);
-        Thread.ofVirtual().name("metadata-leader-missed").start(() -> Replies.answer(call, () -> owner.missesLeader(request)));
+        Thread.ofVirtual().name("metadata-leader-missed").start(() -> Replies.respond(call, () -> owner.missesLeader(request)));
     }
 
     @Override
     public void propose(ProposeRequest request, StreamObserver<ProposeReply> reply) {
         var call = Replies.toleratingCancel(reply);
         Context context = Context.current(); // propagates the deadline
-        answer(call, () -> {
+        respondAsync(call, () -> {
             if (request.getProposerId().size() != 16) throw new LynseException(LynseError.invalid("proposer_id", "must have 16 bytes"));
             return owner.propose(request.getProposerId().toByteArray(), request.getProposalId(), request.getEntry());
         }, proposed -> {
             switch (proposed) {
-                case Proposed.Decided(ProposeReply decided) -> done(call, decided);
-                case Proposed.Elsewhere(Owner leader) -> {
-                    if (request.getPassedOn()) throw electing();
-                    context.run(() -> MetadataOwnerGrpc.newStub(to(leader)).propose(request.toBuilder().setPassedOn(true).build(), passing(call, leader)));
+                case ProposalResult.Committed(ProposeReply decided) -> complete(call, decided);
+                case ProposalResult.NotLeader(Owner leader) -> {
+                    if (request.getPassedOn()) throw electionInProgress();
+                    context.run(() -> MetadataOwnerGrpc.newStub(channelTo(leader)).propose(request.toBuilder().setPassedOn(true).build(), relayTo(call, leader)));
                 }
             }
         });
@@ -100,13 +100,13 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     @Override
     public void read(ReadImageRequest request, StreamObserver<ReadImageReply> reply) {
         var call = Replies.toleratingCancel(reply);
-        answer(call, () -> request.getStale() ? CompletableFuture.completedFuture(owner.readHere()) : owner.read(), image -> done(call, image));
+        respondAsync(call, () -> request.getStale() ? CompletableFuture.completedFuture(owner.readLocal()) : owner.read(), image -> complete(call, image));
     }
 
     @Override
     public void join(JoinOwnersRequest request, StreamObserver<OwnerReport> reply) {
         var call = Replies.toleratingCancel(reply);
-        Replies.answer(call, () -> owner.join(Replies.decoded("group_id", () -> UUID.fromString(request.getGroupId())), request.getOwnersList()));
+        Replies.respond(call, () -> owner.join(Replies.decode("group_id", () -> UUID.fromString(request.getGroupId())), request.getOwnersList()));
     }
 
     @Override
@@ -114,16 +114,16 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         var call = Replies.toleratingCancel(reply);
         Context context = Context.current();
         LeaseEpoch lease = request.hasUnderLease() ? new LeaseEpoch(request.getUnderLease()) : null;
-        answer(call, () -> owner.change(request.getExpectedList(), request.getOwnersList(), lease), changed -> {
+        respondAsync(call, () -> owner.changeOwners(request.getExpectedList(), request.getOwnersList(), lease), changed -> {
             Owner leader = changed.leader();
             if (leader == null) {
-                done(call, changed.report());
+                complete(call, changed.report());
                 return;
             }
-            if (request.getPassedOn() && !changed.handedOver()) throw electing();
-            var further = request.toBuilder().setPassedOn(true);
-            if (changed.handedOver()) further.clearExpected().addAllExpected(changed.report().getOwnersList()); // the expected owners, or a later step of the same change
-            context.run(() -> MetadataOwnerGrpc.newStub(to(leader)).changeOwners(further.build(), passing(call, leader)));
+            if (request.getPassedOn() && !changed.handedOver()) throw electionInProgress();
+            var forwarded = request.toBuilder().setPassedOn(true);
+            if (changed.handedOver()) forwarded.clearExpected().addAllExpected(changed.report().getOwnersList()); // the expected owners, or a later step of the same change
+            context.run(() -> MetadataOwnerGrpc.newStub(channelTo(leader)).changeOwners(forwarded.build(), relayTo(call, leader)));
         });
     }
 
@@ -135,8 +135,8 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         call.setOnReadyHandler(ready::release);
         Thread.ofVirtual().name("metadata-watch").start(() -> {
             try {
-                tell(request, call, ready);
-            } catch (InterruptedException stopped) {
+                streamEvents(request, call, ready);
+            } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException failure) {
                 if (!call.isCancelled()) call.onError(Replies.status(failure));
@@ -144,56 +144,56 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         });
     }
 
-    private void tell(WatchRequest request, ServerCallStreamObserver<WatchEvent> call, Semaphore ready) throws InterruptedException {
+    private void streamEvents(WatchRequest request, ServerCallStreamObserver<WatchEvent> call, Semaphore ready) throws InterruptedException {
         long position = request.getAfter();
         while (!call.isCancelled()) {
             if (stopping) throw new LynseException(new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
-            owner.requireLed();
+            owner.requireLeader();
             requireSameCluster(request.getClusterId());
             if (!call.isReady()) {
                 // Do not buffer events for a slow watcher. It receives the accumulated changes later.
                 ready.tryAcquire(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
                 continue;
             }
-            ImageHistory.News news = owner.history().after(position, HEARTBEAT.toNanos());
-            call.onNext(event(news));
-            position = news.position();
+            ImageHistory.Update update = owner.history().awaitUpdate(position, HEARTBEAT.toNanos());
+            call.onNext(event(update));
+            position = update.position();
         }
     }
 
-    private void requireSameCluster(String wanted) {
-        var image = owner.history().held().image();
-        if (image == null || wanted.isEmpty() || wanted.equals(image.clusterId())) return;
-        throw new LynseException(new LynseError.Conflict("this node stores the metadata of cluster " + image.clusterId() + ", not of cluster " + wanted));
+    private void requireSameCluster(String expectedClusterId) {
+        var image = owner.history().current().image();
+        if (image == null || expectedClusterId.isEmpty() || expectedClusterId.equals(image.clusterId())) return;
+        throw new LynseException(new LynseError.Conflict("this node stores the metadata of cluster " + image.clusterId() + ", not of cluster " + expectedClusterId));
     }
 
-    private static WatchEvent event(ImageHistory.News news) {
-        var out = WatchEvent.newBuilder().setPosition(news.position());
-        return switch (news) {
-            case ImageHistory.News.Whole(_, var image) -> out.setImage(ImageWire.image(image)).build();
-            case ImageHistory.News.Changes(_, var records) -> out.setChanges(ChangeWire.changes(records)).build();
+    private static WatchEvent event(ImageHistory.Update update) {
+        var out = WatchEvent.newBuilder().setPosition(update.position());
+        return switch (update) {
+            case ImageHistory.Update.FullImage(_, var image) -> out.setImage(ImageWire.image(image)).build();
+            case ImageHistory.Update.Changes(_, var records) -> out.setChanges(ChangeWire.changes(records)).build();
         };
     }
 
-    private static LynseException electing() {
+    private static LynseException electionInProgress() {
         return new LynseException(new LynseError.Unavailable("the metadata owners are electing a leader", Duration.ofMillis(200)));
     }
 
-    private ManagedChannel to(Owner leader) {
-        return leaders.computeIfAbsent(leader.getAddress(), connect);
+    private ManagedChannel channelTo(Owner leader) {
+        return leaderChannels.computeIfAbsent(leader.getAddress(), connect);
     }
 
     /** Relays the leader's response to this call. If the leader is unreachable, the next call reconnects without backoff. */
-    private <R> StreamObserver<R> passing(ServerCallStreamObserver<R> call, Owner leader) {
+    private <R> StreamObserver<R> relayTo(ServerCallStreamObserver<R> call, Owner leader) {
         return new StreamObserver<>() {
             @Override
-            public void onNext(R answer) {
-                call.onNext(answer);
+            public void onNext(R response) {
+                call.onNext(response);
             }
 
             @Override
             public void onError(Throwable failure) {
-                if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) to(leader).resetConnectBackoff();
+                if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) channelTo(leader).resetConnectBackoff();
                 call.onError(failure);
             }
 
@@ -204,15 +204,15 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         };
     }
 
-    private static <R> void done(StreamObserver<R> call, R answer) {
-        call.onNext(answer);
+    private static <R> void complete(StreamObserver<R> call, R response) {
+        call.onNext(response);
         call.onCompleted();
     }
 
-    private static <T> void answer(StreamObserver<?> call, Supplier<CompletableFuture<T>> work, Consumer<T> then) {
+    private static <T> void respondAsync(StreamObserver<?> call, Supplier<CompletableFuture<T>> work, Consumer<T> onSuccess) {
         try {
-            work.get().thenAccept(then).exceptionally(failure -> {
-                call.onError(Replies.status(plain(failure)));
+            work.get().thenAccept(onSuccess).exceptionally(failure -> {
+                call.onError(Replies.status(unwrap(failure)));
                 return null;
             });
         } catch (RuntimeException failure) {
@@ -220,7 +220,7 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         }
     }
 
-    private static RuntimeException plain(Throwable failure) {
+    private static RuntimeException unwrap(Throwable failure) {
         Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
@@ -233,6 +233,6 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
     @Override
     public void close() {
         endWatches();
-        leaders.values().forEach(ManagedChannel::shutdownNow);
+        leaderChannels.values().forEach(ManagedChannel::shutdownNow);
     }
 }

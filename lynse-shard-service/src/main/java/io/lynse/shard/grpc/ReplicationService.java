@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** Receives replication messages from the other members of the group. Flow control lets a sender run only a few messages ahead of processing. */
 final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
 
-    private static final int AHEAD = 16;
+    private static final int PREFETCH_MESSAGES = 16;
 
     private final MemberDriver member;
-    private final Set<Incoming> open = ConcurrentHashMap.newKeySet();
+    private final Set<InboundStream> openStreams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
 
     ReplicationService(MemberDriver member) {
@@ -34,81 +34,81 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
         var call = Replies.toleratingCancel(reply);
         call.disableAutoRequest();
         call.request(1);
-        var incoming = new Incoming(call);
-        open.add(incoming);
-        if (stopping) incoming.refuse(stops());
+        var incoming = new InboundStream(call);
+        openStreams.add(incoming);
+        if (stopping) incoming.reject(stoppingError());
         return incoming;
     }
 
     /** Ends all streams, which would otherwise stay open as long as both members run. A peer that reconnects is refused, and so learns immediately that this node is down. */
     void endCalls() {
         stopping = true;
-        open.forEach(incoming -> incoming.refuse(stops()));
+        openStreams.forEach(incoming -> incoming.reject(stoppingError()));
     }
 
-    private static LynseException stops() {
+    private static LynseException stoppingError() {
         return new LynseException(new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
     }
 
     /** One inbound stream. gRPC delivers its events serially, but shutdown arrives on another thread. */
-    private final class Incoming implements StreamObserver<MemberMessage> {
+    private final class InboundStream implements StreamObserver<MemberMessage> {
 
         private final ServerCallStreamObserver<Heard> call;
         private @Nullable MemberImage from;
-        private boolean over;
+        private boolean ended;
 
-        private Incoming(ServerCallStreamObserver<Heard> call) {
+        private InboundStream(ServerCallStreamObserver<Heard> call) {
             this.call = call;
         }
 
         @Override
         public synchronized void onNext(MemberMessage message) {
-            if (over) return;
+            if (ended) return;
             try {
-                MemberImage known = from;
-                if (known == null) {
-                    from = introduced(message);
-                    call.request(AHEAD);
+                MemberImage sender = from;
+                if (sender == null) {
+                    from = readIntroduction(message);
+                    call.request(PREFETCH_MESSAGES);
                 } else {
-                    Replies.decoded("message", () -> {
-                        member.received(known, message, () -> call.request(1));
+                    Replies.decode("message", () -> {
+                        member.onMessage(sender, message, () -> call.request(1));
                         return true;
                     });
                 }
-            } catch (RuntimeException refused) {
-                refuse(refused);
+            } catch (RuntimeException failure) {
+                reject(failure);
             }
         }
 
-        private synchronized void refuse(RuntimeException reason) {
+        private synchronized void reject(RuntimeException reason) {
             if (end()) return;
             call.onError(Replies.status(reason));
         }
 
         /** Marks the stream as ended, and returns whether it had already ended. */
         private boolean end() {
-            boolean before = over;
-            over = true;
-            open.remove(this);
+            boolean before = ended;
+            ended = true;
+            openStreams.remove(this);
             return before;
         }
 
-        private MemberImage introduced(MemberMessage message) {
+        private MemberImage readIntroduction(MemberMessage message) {
             if (!message.hasIntroduction()) throw new LynseException(LynseError.invalid("introduction", "the first message of a stream must be an introduction"));
-            var said = message.getIntroduction();
-            return Replies.decoded("introduction", () -> {
-                var group = new ShardGroupId(said.getGroup());
-                if (!member.belongsTo(said.getClusterId(), group)) {
+            var introduction = message.getIntroduction();
+            return Replies.decode("introduction", () -> {
+                var group = new ShardGroupId(introduction.getGroup());
+                if (!member.belongsTo(introduction.getClusterId(), group)) {
                     // The node may become a member soon, once its coordinator probes it.
                     throw new LynseException(new LynseError.Unavailable(
-                            "this node is not a member of shard group " + group + " of cluster " + said.getClusterId(), Duration.ofSeconds(1)));
+                            "this node is not a member of shard group " + group + " of cluster " + introduction.getClusterId(), Duration.ofSeconds(1)));
                 }
-                return new MemberImage(said.getUri(), new NodeId(said.getNodeId()));
+                return new MemberImage(introduction.getUri(), new NodeId(introduction.getNodeId()));
             });
         }
 
         @Override
-        public synchronized void onError(Throwable gone) {
+        public synchronized void onError(Throwable failure) {
             end();
         }
 

@@ -18,15 +18,15 @@ final class Replies {
     private Replies() {}
 
     /** Completes a call with the value that {@code work} returns or the error that it throws. */
-    static <R> void answer(StreamObserver<R> reply, Supplier<R> work) {
-        R answer;
+    static <R> void respond(StreamObserver<R> reply, Supplier<R> work) {
+        R response;
         try {
-            answer = work.get();
+            response = work.get();
         } catch (RuntimeException failure) {
             reply.onError(status(failure));
             return;
         }
-        reply.onNext(answer);
+        reply.onNext(response);
         reply.onCompleted();
     }
 
@@ -48,7 +48,7 @@ final class Replies {
      *
      * @throws LynseException InvalidArgument with the decoder's message if the input is malformed
      */
-    static <T> T decoded(String field, Supplier<T> decoder) {
+    static <T> T decode(String field, Supplier<T> decoder) {
         try {
             return decoder.get();
         } catch (IllegalArgumentException malformed) {

@@ -18,12 +18,12 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
 import io.lynse.shard.entry.EncodedEntry;
-import io.lynse.shard.entry.IndexWait;
+import io.lynse.shard.entry.IndexBuildWaiter;
 import io.lynse.shard.entry.ReplicatedWriter;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.membership.Situation;
+import io.lynse.shard.membership.RuntimeState;
 import io.lynse.shard.membership.ViewWire;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.Divergence;
@@ -76,31 +76,31 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final NodeMembership membership;
     private final MemberDriver member;
     private final LeaseGate leases;
-    private final Supplier<RequestMemory> memories;
+    private final Supplier<RequestMemory> memoryFactory;
     private final long entryBytesMax;
     private final String version;
-    private final StaleCalls stale;
+    private final StaleEpochCounter staleEpochCounter;
     private final Executor executor;
 
     /**
      * Creates the service.
      *
-     * @param memories creates the request memory of each call
+     * @param memoryFactory creates the request memory of each call
      * @param entryBytesMax the size limit of an entry or query batch
      * @param version the build version, reported in probes
-     * @param stale the counter of calls with an old epoch, reported in probes
+     * @param staleEpochCounter the counter of calls with an old epoch, reported in probes
      * @param executor runs the chunked responses
      */
-    ShardService(Engine engine, NodeMembership membership, MemberDriver member, Supplier<RequestMemory> memories, long entryBytesMax, String version,
-            StaleCalls stale, Executor executor) {
+    ShardService(Engine engine, NodeMembership membership, MemberDriver member, Supplier<RequestMemory> memoryFactory, long entryBytesMax, String version,
+            StaleEpochCounter staleEpochCounter, Executor executor) {
         this.engine = engine;
         this.leases = new LeaseGate(progress(engine));
         this.membership = membership;
         this.member = member;
-        this.memories = memories;
+        this.memoryFactory = memoryFactory;
         this.entryBytesMax = entryBytesMax;
         this.version = version;
-        this.stale = stale;
+        this.staleEpochCounter = staleEpochCounter;
         this.executor = executor;
     }
 
@@ -108,26 +108,26 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     public StreamObserver<WriteChunk> write(StreamObserver<WriteReply> reply) {
         var appender = new WriteCall.Appender() {
             @Override
-            public void require(Fence fence) {
-                member.requireLeading(fence);
+            public void requirePrimary(Fence fence) {
+                member.requirePrimary(fence);
             }
 
             @Override
             public WriteReply append(ReplicatedWriter.Conditions conditions, EncodedEntry entry, RequestMemory memory) {
                 var writer = new ReplicatedWriter(engine, member, leases, conditions);
-                return Outcomes.reply(writer.write(entry, memory, Deadlines.current()), engine);
+                return ApplyResultWire.reply(writer.write(entry, memory, Deadlines.current()), engine);
             }
         };
-        return new WriteCall(Replies.toleratingCancel(reply), appender, memories.get(), entryBytesMax);
+        return new WriteCall(Replies.toleratingCancel(reply), appender, memoryFactory.get(), entryBytesMax);
     }
 
     @Override
     public void search(SearchRequest request, StreamObserver<SearchReply> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            readable(request.getFence());
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            requireReadable(request.getFence());
             CollectionId collection = collection(request.getOptions().getCollectionId());
-            float[] vector = Replies.decoded("vector", () -> Wire.vector(request.getVector()));
-            try (RequestMemory memory = memories.get()) {
+            float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
+            try (RequestMemory memory = memoryFactory.get()) {
                 var hits = engine.search(collection, new Query(vector, options(request.getOptions())), memory, Deadlines.current());
                 return SearchReply.newBuilder().setHits(Wire.hits(hits)).setHoldsTextIds(holdsTextIds(collection)).build();
             }
@@ -137,18 +137,18 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     @Override
     public StreamObserver<Chunk> batchSearch(StreamObserver<Chunk> reply) {
         var out = new ChunkedReply(reply);
-        return new ChunkedRequest(memories.get(), entryBytesMax, gathered -> out.send(executor, gathered.memory(), () -> batchSearch(gathered)), out::fail);
+        return new ChunkedRequest(memoryFactory.get(), entryBytesMax, assembled -> out.send(executor, assembled.memory(), () -> batchSearch(assembled)), out::fail);
     }
 
-    private BulkMessage batchSearch(ChunkedRequest.Gathered gathered) {
-        var parsed = gathered.parsed(BatchSearchRequest.parser(), BatchSearchRequest.VECTORS_FIELD_NUMBER);
+    private BulkMessage batchSearch(ChunkedRequest.Assembled assembled) {
+        var parsed = assembled.parse(BatchSearchRequest.parser(), BatchSearchRequest.VECTORS_FIELD_NUMBER);
         BatchSearchRequest request = parsed.message();
-        readable(request.getFence());
+        requireReadable(request.getFence());
         CollectionId collection = collection(request.getOptions().getCollectionId());
-        Vectors queries = Replies.decoded("vectors", () -> new Vectors(
+        Vectors queries = Replies.decode("vectors", () -> new Vectors(
                 request.getQueries(), request.getDimension(), ElementType.FLOAT32, parsed.large()));
-        var results = engine.batchSearch(collection, queries, options(request.getOptions()), gathered.memory(), Deadlines.current());
-        for (Hits hits : results) gathered.memory().countHeap(hits.size() * HIT_BYTES); // the reply message holds a second copy
+        var results = engine.batchSearch(collection, queries, options(request.getOptions()), assembled.memory(), Deadlines.current());
+        for (Hits hits : results) assembled.memory().countHeap(hits.size() * HIT_BYTES); // the reply message holds a second copy
         return new BulkMessage(BatchSearchReply.newBuilder()
                 .addAllResults(results.stream().map(Wire::hits).toList())
                 .setHoldsTextIds(holdsTextIds(collection))
@@ -157,10 +157,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void readRows(ReadRowsRequest request, StreamObserver<Chunk> reply) {
-        RequestMemory memory = memories.get();
+        RequestMemory memory = memoryFactory.get();
         new ChunkedReply(reply).send(executor, memory, () -> {
-            readable(request.getFence());
-            RowSelection selection = Replies.decoded("which", () -> Wire.selection(request));
+            requireReadable(request.getFence());
+            RowSelection selection = Replies.decode("which", () -> Wire.selection(request));
             return Wire.rowsReply(engine.read(
                     collection(request.getCollectionId()), selection, !request.getWithoutVectors(), !request.getWithoutFields(), memory, Deadlines.current()));
         });
@@ -168,19 +168,19 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void describeCollection(DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            readable(request.getFence());
-            return Outcomes.state(engine.stats(collection(request.getCollectionId()), request.getWithFieldNames()), engine);
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            requireReadable(request.getFence());
+            return ApplyResultWire.collectionState(engine.stats(collection(request.getCollectionId()), request.getWithFieldNames()), engine);
         });
     }
 
     @Override
     public void awaitIndex(AwaitIndexRequest request, StreamObserver<IndexReport> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            readable(request.getFence());
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            requireReadable(request.getFence());
             CollectionId collection = collection(request.getCollectionId());
             Deadline wait = Deadlines.current().atMost(Duration.ofMillis(request.getWaitMillis()));
-            IndexState state = IndexWait.until(engine.indexBuilt(collection), wait).orElseGet(() -> engine.indexState(collection));
+            IndexState state = IndexBuildWaiter.await(engine.indexBuilt(collection), wait).orElseGet(() -> engine.indexState(collection));
             return IndexReport.newBuilder()
                     .setBuilding(state.phase() == IndexState.Phase.BUILDING)
                     .setFailed(state.phase() == IndexState.Phase.FAILED)
@@ -192,10 +192,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void listCollections(ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            readable(request.getFence());
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            requireReadable(request.getFence());
             LeaseEpoch lease = Fences.lease(request.getFence());
-            if (lease != null) leases.look(lease, Deadlines.current());
+            if (lease != null) leases.awaitReadable(lease, Deadlines.current());
             Catalog catalog = engine.catalog();
             var out = ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
             for (CollectionInfo info : catalog.collections()) {
@@ -208,33 +208,33 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void checkpoint(CheckpointRequest request, StreamObserver<CheckpointReply> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            readable(request.getFence());
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            requireReadable(request.getFence());
             return CheckpointReply.newBuilder().setFoldedLsn(engine.checkpoint().value()).build();
         });
     }
 
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            var view = request.hasView() ? Replies.decoded("view", () -> ViewWire.view(request.getView())) : null;
-            LeaseEpoch lease = Replies.decoded("lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            var view = request.hasView() ? Replies.decode("view", () -> ViewWire.view(request.getView())) : null;
+            LeaseEpoch lease = Replies.decode("lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
             // Record the lease before applying the view, because the resulting role may be fenced by it. Ignore the lease of another cluster that once had a node at this address.
-            if (view == null || membership.situation().standing().mayBelongTo(view.clusterId())) leases.heard(lease);
-            MemberDriver.Seen seen = member.see(view, request.getUri(), Deadlines.current());
-            Situation now = membership.situation();
-            MemberReport report = seen.report();
-            Optional<String> refusal = seen.refusal();
-            var place = now.standing().place();
-            var told = ProbeReply.newBuilder()
+            if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) leases.observe(lease);
+            MemberDriver.ProbeResult viewResult = member.probe(view, request.getUri(), Deadlines.current());
+            RuntimeState now = membership.state();
+            MemberReport report = viewResult.report();
+            Optional<String> rejection = viewResult.rejection();
+            var assignment = now.persistent().assignment();
+            var response = ProbeReply.newBuilder()
                     .setNodeId(now.self().value())
                     .setVersion(version)
-                    .setClusterId(place == null ? "" : place.view().clusterId())
-                    .setGroup(place == null ? "" : place.view().group().value())
-                    .setSeenEpoch(now.standing().seen().value())
-                    .setLedEpoch(now.standing().led().value())
+                    .setClusterId(assignment == null ? "" : assignment.view().clusterId())
+                    .setGroup(assignment == null ? "" : assignment.view().group().value())
+                    .setSeenEpoch(now.persistent().seenEpoch().value())
+                    .setLedEpoch(now.persistent().ledEpoch().value())
                     // A node cannot lead under a view that it rejected, whatever its role in its own cluster.
-                    .setCanLead(report.leads() && refusal.isEmpty())
+                    .setCanLead(report.leads() && rejection.isEmpty())
                     .setRole(report.role().text())
                     .setLastLsn(engine.lastLsn().value())
                     .setCommittedLsn(engine.appliedLsn().value())
@@ -242,32 +242,32 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                     .setUnverified(report.unverified())
                     .setLargestStamp(engine.largestStamp())
                     .setLargestCollectionId(engine.largestCollectionId())
-                    .setCopy(report.copy().text())
-                    .setTrouble(Objects.requireNonNullElseGet(engine.quarantine(), () -> refusal.orElse(report.trouble())))
-                    .setPrimarySilentMillis(report.silence().toMillis())
-                    .setPrimaryRefuses(report.refused())
+                    .setCopy(report.integrity().text())
+                    .setTrouble(Objects.requireNonNullElseGet(engine.quarantine(), () -> rejection.orElse(report.problem())))
+                    .setPrimarySilentMillis(report.sincePrimaryContact().toMillis())
+                    .setPrimaryRefuses(report.primaryRefusedConnection())
                     .setHandedOver(report.handedOver())
                     .setDraining(member.isDraining())
-                    .setDiskSilentMillis(engine.health().diskSilence().toMillis())
+                    .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
                     .setDiskFull(engine.health().isFull())
-                    .setStaleCalls(stale.count());
-            CatchUpProgress files = member.catchUp();
-            if (files.phase() != CatchUpProgress.Phase.NONE) told.setFiles(filesTaken(files));
-            if (report.leads()) told.setCompared(compared(report));
-            seen.unreached().forEach((uri, reason) -> told.addUnreached(Unreached.newBuilder().setUri(uri).setReason(reason)));
-            return told.build();
+                    .setStaleCalls(staleEpochCounter.count());
+            CatchUpProgress rebuild = member.rebuildProgress();
+            if (rebuild.phase() != CatchUpProgress.Phase.NONE) response.setFiles(rebuildProgress(rebuild));
+            if (report.leads()) response.setCompared(checksumStatus(report));
+            viewResult.unreached().forEach((uri, reason) -> response.addUnreached(Unreached.newBuilder().setUri(uri).setReason(reason)));
+            return response.build();
         });
     }
 
-    private static ComparedRows compared(MemberReport report) {
+    private static ComparedRows checksumStatus(MemberReport report) {
         var out = ComparedRows.newBuilder().setAgreedLsn(report.agreed().value());
         Divergence divergence = report.divergence();
         if (divergence == null) return out.build();
-        divergence.with().forEach(member -> out.addDiffering(member.uri()));
-        return out.setDifferingLsn(divergence.lsn().value()).setWhere(divergence.where()).build();
+        divergence.members().forEach(member -> out.addDiffering(member.uri()));
+        return out.setDifferingLsn(divergence.lsn().value()).setWhere(divergence.description()).build();
     }
 
-    private static FilesTaken filesTaken(CatchUpProgress progress) {
+    private static FilesTaken rebuildProgress(CatchUpProgress progress) {
         return FilesTaken.newBuilder()
                 .setPhase(progress.phase().text())
                 .setBytesDone(progress.bytesDone())
@@ -278,7 +278,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void handOver(HandOverRequest request, StreamObserver<HandOverReply> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
             boolean handedOver = member.handOver(Fences.fence(request.getFence()), request.getBegin(), Deadlines.current());
             return HandOverReply.newBuilder().setHandedOver(handedOver).build();
         });
@@ -286,8 +286,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void giveUpCopy(GiveUpCopyRequest request, StreamObserver<GiveUpCopyReply> reply) {
-        Replies.answer(Replies.toleratingCancel(reply), () -> {
-            member.giveUpCopy(Fences.fence(request.getFence()), Deadlines.current());
+        Replies.respond(Replies.toleratingCancel(reply), () -> {
+            member.markForRebuild(Fences.fence(request.getFence()), Deadlines.current());
             return GiveUpCopyReply.getDefaultInstance();
         });
     }
@@ -306,11 +306,11 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         };
     }
 
-    private void readable(ReadFence fence) {
+    private void requireReadable(ReadFence fence) {
         member.read(Fences.fence(fence), Fences.consistency(fence), Deadlines.current());
     }
 
-    private void readable(io.lynse.wire.v1.Fence fence) {
+    private void requireReadable(io.lynse.wire.v1.Fence fence) {
         member.read(Fences.fence(fence), Consistency.DEFAULT, Deadlines.current());
     }
 
@@ -320,7 +320,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     private Optional<CollectionState> stateUnlessDropped(CollectionInfo info) {
         try {
-            return Optional.of(Outcomes.state(engine.stats(info.id(), false), engine));
+            return Optional.of(ApplyResultWire.collectionState(engine.stats(info.id(), false), engine));
         } catch (LynseException failed) {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();
@@ -332,10 +332,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     private static CollectionId collection(long id) {
-        return Replies.decoded("collection_id", () -> new CollectionId(id));
+        return Replies.decode("collection_id", () -> new CollectionId(id));
     }
 
     private static Query.Options options(SearchOptions options) {
-        return Replies.decoded("options", () -> Wire.options(options));
+        return Replies.decode("options", () -> Wire.options(options));
     }
 }

@@ -31,7 +31,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
          *
          * @throws LynseException if it would be rejected
          */
-        void require(Fence fence);
+        void requirePrimary(Fence fence);
     }
 
     private final StreamObserver<WriteReply> reply;
@@ -39,7 +39,7 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     private final long entryBytesMax;
     private final RequestMemory memory;
     private @Nullable Incoming incoming;
-    private boolean over;
+    private boolean finished;
 
     /** An accepted header and the part of the entry received so far. */
     private record Incoming(Conditions conditions, int type, int version, ByteBuffer payload) {}
@@ -53,12 +53,12 @@ final class WriteCall implements StreamObserver<WriteChunk> {
 
     @Override
     public void onNext(WriteChunk chunk) {
-        if (over) return;
+        if (finished) return;
         try {
             switch (chunk.getPartCase()) {
-                case HEADER -> begin(chunk.getHeader());
-                case DATA -> take(chunk.getData());
-                case PART_NOT_SET -> throw refused("part", "a chunk must contain a header or data");
+                case HEADER -> onHeader(chunk.getHeader());
+                case DATA -> onData(chunk.getData());
+                case PART_NOT_SET -> throw invalid("part", "a chunk must contain a header or data");
             }
         } catch (RuntimeException failure) {
             fail(failure);
@@ -72,44 +72,44 @@ final class WriteCall implements StreamObserver<WriteChunk> {
 
     @Override
     public void onCompleted() {
-        if (over) return;
-        Incoming whole = incoming;
-        if (whole == null) {
-            fail(refused("header", "a write must begin with a header"));
+        if (finished) return;
+        Incoming received = incoming;
+        if (received == null) {
+            fail(invalid("header", "a write must begin with a header"));
             return;
         }
-        if (whole.payload().hasRemaining()) {
-            fail(refused("data", "the entry ends " + whole.payload().remaining() + " bytes early"));
+        if (received.payload().hasRemaining()) {
+            fail(invalid("data", "the entry ends " + received.payload().remaining() + " bytes early"));
             return;
         }
-        WriteReply answer;
+        WriteReply response;
         try {
-            answer = appender.append(whole.conditions(), new EncodedEntry(whole.type(), whole.version(), whole.payload().flip()), memory);
+            response = appender.append(received.conditions(), new EncodedEntry(received.type(), received.version(), received.payload().flip()), memory);
         } catch (RuntimeException failure) {
             fail(failure);
             return;
         }
         end();
-        reply.onNext(answer);
+        reply.onNext(response);
         reply.onCompleted();
     }
 
-    private void begin(WriteHeader header) {
-        if (incoming != null) throw refused("header", "a write must have only one header");
+    private void onHeader(WriteHeader header) {
+        if (incoming != null) throw invalid("header", "a write must have only one header");
         Fence fence = Fences.fence(header.getFence());
         // Check before the data arrives too, so that a caller that reached the wrong node need not send it.
-        appender.require(fence);
+        appender.requirePrimary(fence);
         long bytes = header.getEntryBytes();
         if (bytes < 0 || bytes > entryBytesMax) throw new LynseException(new LynseError.PayloadTooLarge(bytes, entryBytesMax));
-        var conditions = new Conditions(fence, Fences.lease(header.getFence()), Fences.since(header.getFence()));
+        var conditions = new Conditions(fence, Fences.lease(header.getFence()), Fences.retrySince(header.getFence()));
         incoming = new Incoming(conditions, header.getEntryType(), header.getEntryVersion(), memory.allocate(bytes));
     }
 
-    private void take(ByteString data) {
-        Incoming begun = incoming;
-        if (begun == null) throw refused("header", "a write must begin with a header");
-        if (data.size() > begun.payload().remaining()) throw refused("data", "the entry is longer than its header declares");
-        data.copyTo(begun.payload());
+    private void onData(ByteString data) {
+        Incoming current = incoming;
+        if (current == null) throw invalid("header", "a write must begin with a header");
+        if (data.size() > current.payload().remaining()) throw invalid("data", "the entry is longer than its header declares");
+        data.copyTo(current.payload());
     }
 
     private void fail(RuntimeException failure) {
@@ -118,13 +118,13 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     }
 
     private void end() {
-        if (over) return;
-        over = true;
+        if (finished) return;
+        finished = true;
         incoming = null;
         memory.close();
     }
 
-    private static LynseException refused(String field, String reason) {
+    private static LynseException invalid(String field, String reason) {
         return new LynseException(LynseError.invalid(field, reason));
     }
 }

@@ -33,7 +33,7 @@ public record GroupView(
         List<String> owners,
         Durability durability) {
 
-    private static final Comparator<GroupView> AGE =
+    private static final Comparator<GroupView> VERSION_ORDER =
             Comparator.comparing(GroupView::primaryEpoch).thenComparingLong(GroupView::metaEpoch);
 
     public GroupView {
@@ -49,8 +49,8 @@ public record GroupView(
     }
 
     /** Returns the same view with the given replicas. */
-    public GroupView withReplicas(List<Replica> some) {
-        return new GroupView(clusterId, group, primaryEpoch, metaEpoch, version, primary, some, coordinatorUri, owners, durability);
+    public GroupView withReplicas(List<Replica> newReplicas) {
+        return new GroupView(clusterId, group, primaryEpoch, metaEpoch, version, primary, newReplicas, coordinatorUri, owners, durability);
     }
 
     /** Returns all members, with the primary first. */
@@ -63,19 +63,19 @@ public record GroupView(
      *
      * @param self the primary, which knows its node id before the metadata records it
      */
-    public ShardGroupImage ledBy(MemberImage self) {
+    public ShardGroupImage toImage(MemberImage self) {
         List<ReplicaImage> others = replicas.stream().map(replica -> new ReplicaImage(replica.member().image(), replica.state())).toList();
         return new ShardGroupImage(group, self, primaryEpoch, version, others);
     }
 
     /** Returns whether the view lists a member with this address and node id. */
-    boolean shows(String uri, NodeId node) {
+    boolean hasMember(String uri, NodeId node) {
         return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member)).anyMatch(new Member(uri, node)::equals);
     }
 
     /** Compares by primary epoch and then by metadata epoch. A node adopts only newer views. */
-    public boolean newerThan(GroupView other) {
-        return AGE.compare(this, other) > 0;
+    public boolean isNewerThan(GroupView other) {
+        return VERSION_ORDER.compare(this, other) > 0;
     }
 
     /**
@@ -86,7 +86,7 @@ public record GroupView(
     public record Member(String uri, @Nullable NodeId nodeId) {
 
         /** Returns whether this member is the given node at the given address. Once a node id is known, the address alone is not enough. */
-        public boolean is(String uri, NodeId id) {
+        public boolean matches(String uri, NodeId id) {
             return this.uri.equals(uri) && (nodeId == null || nodeId.equals(id));
         }
 

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class LeaseGate {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final Duration PAUSE = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /** The position of this node's log. */
     public interface Progress {
@@ -37,19 +37,19 @@ public final class LeaseGate {
 
     // Guarded by this.
     private LeaseEpoch latest = LeaseEpoch.NONE;
-    private int open; // running changes under the latest lease
-    private int openEarlier;
+    private int runningChanges; // running changes under the latest lease
+    private int runningEarlierChanges;
 
     public LeaseGate(Progress log) {
         this.log = log;
     }
 
     /** Records a lease that a request or probe carried. */
-    public synchronized void heard(LeaseEpoch lease) {
+    public synchronized void observe(LeaseEpoch lease) {
         if (lease.compareTo(latest) <= 0) return;
         latest = lease;
-        openEarlier += open;
-        open = 0;
+        runningEarlierChanges += runningChanges;
+        runningChanges = 0;
     }
 
     /**
@@ -57,7 +57,7 @@ public final class LeaseGate {
      *
      * @throws LynseException Conflict if the lease is superseded, or Unavailable if an earlier leader's changes are still pending at the deadline
      */
-    public void look(LeaseEpoch lease, Deadline deadline) {
+    public void awaitReadable(LeaseEpoch lease, Deadline deadline) {
         synchronized (this) {
             enter(lease, deadline);
         }
@@ -72,9 +72,9 @@ public final class LeaseGate {
                         "log entries up to LSN " + end + " are not committed yet, and may come from an earlier coordinator leader", RETRY_AFTER));
             }
             try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException stopped) {
-                throw stopping(stopped);
+                Thread.sleep(POLL_INTERVAL);
+            } catch (InterruptedException interrupted) {
+                throw stopping(interrupted);
             }
         }
     }
@@ -83,50 +83,50 @@ public final class LeaseGate {
      * Runs a change under this lease.
      *
      * @param change starts the change; later leases are blocked until it completes
-     * @throws LynseException as {@link #look}, or any error that {@code change} throws
+     * @throws LynseException as {@link #awaitReadable}, or any error that {@code change} throws
      */
-    public <T> CompletableFuture<T> change(LeaseEpoch lease, Deadline deadline, Supplier<CompletableFuture<T>> change) {
+    public <T> CompletableFuture<T> runChange(LeaseEpoch lease, Deadline deadline, Supplier<CompletableFuture<T>> change) {
         synchronized (this) {
             enter(lease, deadline);
-            open++;
+            runningChanges++;
         }
-        CompletableFuture<T> begun;
+        CompletableFuture<T> started;
         try {
-            begun = change.get();
-        } catch (RuntimeException | Error refused) {
+            started = change.get();
+        } catch (RuntimeException | Error failure) {
             leave(lease);
-            throw refused;
+            throw failure;
         }
-        return begun.whenComplete((done, failed) -> leave(lease));
+        return started.whenComplete((done, failed) -> leave(lease));
     }
 
     private void enter(LeaseEpoch lease, Deadline deadline) {
-        heard(lease);
-        refuseEarlier(lease);
-        while (openEarlier > 0) {
+        observe(lease);
+        rejectIfSuperseded(lease);
+        while (runningEarlierChanges > 0) {
             if (deadline.passed()) throw new LynseException(new LynseError.Unavailable("a change from an earlier coordinator leader is still in progress", RETRY_AFTER));
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
-            } catch (InterruptedException stopped) {
-                throw stopping(stopped);
+            } catch (InterruptedException interrupted) {
+                throw stopping(interrupted);
             }
-            refuseEarlier(lease);
+            rejectIfSuperseded(lease);
         }
     }
 
-    private static LynseException stopping(InterruptedException stopped) {
+    private static LynseException stopping(InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        return new LynseException(new LynseError.Unavailable("this node is stopping", RETRY_AFTER), stopped);
+        return new LynseException(new LynseError.Unavailable("this node is stopping", RETRY_AFTER), interrupted);
     }
 
-    private void refuseEarlier(LeaseEpoch lease) {
+    private void rejectIfSuperseded(LeaseEpoch lease) {
         if (lease.equals(latest)) return;
         throw new LynseException(new LynseError.Conflict("lease " + lease + " was superseded by lease " + latest + ": another coordinator is the leader"));
     }
 
     private synchronized void leave(LeaseEpoch lease) {
-        if (lease.equals(latest)) open--;
-        else openEarlier--;
+        if (lease.equals(latest)) runningChanges--;
+        else runningEarlierChanges--;
         notifyAll();
     }
 }

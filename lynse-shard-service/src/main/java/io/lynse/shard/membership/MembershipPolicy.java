@@ -6,7 +6,7 @@ import io.lynse.error.LynseError.StaleEpoch;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
 import io.lynse.model.Role;
-import io.lynse.shard.membership.Standing.Place;
+import io.lynse.shard.membership.PersistentState.Assignment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,22 +23,22 @@ public final class MembershipPolicy {
 
     /** The decision on a view from a coordinator. */
     public sealed interface ViewDecision {
-        record Adopt(Situation next) implements ViewDecision {}
+        record Adopt(RuntimeState next) implements ViewDecision {}
 
         /** The view is not newer than the current state. */
         record Keep() implements ViewDecision {}
 
-        record Refuse(String reason) implements ViewDecision {}
+        record Reject(String reason) implements ViewDecision {}
     }
 
     /** The decision on a fenced request. */
     public sealed interface FenceDecision {
         record Serve(Epoch epoch) implements FenceDecision {}
 
-        record Refuse(LynseError error) implements FenceDecision {}
+        record Reject(LynseError error) implements FenceDecision {}
 
         /** The request carries a later epoch. The node steps down, persists that epoch, and then returns the error. */
-        record StepDown(Situation next, LynseError error) implements FenceDecision {}
+        record StepDown(RuntimeState next, LynseError error) implements FenceDecision {}
     }
 
     public enum Purpose { READ, WRITE }
@@ -47,9 +47,9 @@ public final class MembershipPolicy {
      * The node's status for a probe.
      *
      * @param canLead whether the node currently accepts writes in its view's epoch
-     * @param trouble why the node cannot be the primary although it should be; empty if there is no problem
+     * @param problem why the node cannot be the primary although it should be; empty if there is no problem
      */
-    public record Report(Role role, boolean canLead, String trouble) {}
+    public record Report(Role role, boolean canLead, String problem) {}
 
     /**
      * Decides whether to adopt a view.
@@ -57,71 +57,71 @@ public final class MembershipPolicy {
      * @param uri the address by which the caller knows this node
      * @param holdsCollections whether this node has data that the cluster may not know of
      */
-    public static ViewDecision onView(Situation now, GroupView view, String uri, boolean holdsCollections) {
-        Standing standing = now.standing();
-        Place place = standing.place();
-        if (place == null && holdsCollections) {
-            return new ViewDecision.Refuse("this node has standalone data that is unknown to cluster " + view.clusterId()
+    public static ViewDecision onView(RuntimeState state, GroupView view, String uri, boolean holdsCollections) {
+        PersistentState persistent = state.persistent();
+        Assignment assignment = persistent.assignment();
+        if (assignment == null && holdsCollections) {
+            return new ViewDecision.Reject("this node has standalone data that is unknown to cluster " + view.clusterId()
                     + "; import it with `bin/lynse cluster adopt`, then restart the node on an empty data directory to make it a member");
         }
-        if (place != null) {
-            String mismatch = mismatch(now.self(), place, view, uri);
-            if (mismatch != null) return new ViewDecision.Refuse(mismatch);
-            if (!view.newerThan(place.view())) return new ViewDecision.Keep();
+        if (assignment != null) {
+            String mismatch = mismatch(state.self(), assignment, view, uri);
+            if (mismatch != null) return new ViewDecision.Reject(mismatch);
+            if (!view.isNewerThan(assignment.view())) return new ViewDecision.Keep();
         }
         Epoch epoch = view.primaryEpoch();
-        if (epoch.compareTo(standing.seen()) < 0) return new ViewDecision.Keep();
+        if (epoch.compareTo(persistent.seenEpoch()) < 0) return new ViewDecision.Keep();
 
-        var taken = new Place(view, uri);
-        boolean primary = taken.isPrimary(now.self());
-        boolean begins = primary && epoch.compareTo(standing.led()) > 0;
-        boolean goesOn = primary && place != null && now.leads(epoch);
-        Epoch led = begins ? epoch : standing.led();
+        var newAssignment = new Assignment(view, uri);
+        boolean primary = newAssignment.isPrimary(state.self());
+        boolean newlyPromoted = primary && epoch.compareTo(persistent.ledEpoch()) > 0;
+        boolean staysPrimary = primary && assignment != null && state.isLeading(epoch);
+        Epoch led = newlyPromoted ? epoch : persistent.ledEpoch();
         return new ViewDecision.Adopt(
-                new Situation(now.self(), new Standing(taken, epoch, led), begins || goesOn ? epoch : Epoch.NONE));
+                new RuntimeState(state.self(), new PersistentState(newAssignment, epoch, led), newlyPromoted || staysPrimary ? epoch : Epoch.NONE));
     }
 
-    private static @Nullable String mismatch(NodeId self, Place place, GroupView view, String uri) {
-        GroupView own = place.view();
-        if (!own.clusterId().equals(view.clusterId())) {
-            return "this node belongs to cluster " + own.clusterId() + ", not to " + view.clusterId();
+    private static @Nullable String mismatch(NodeId self, Assignment assignment, GroupView view, String uri) {
+        GroupView current = assignment.view();
+        if (!current.clusterId().equals(view.clusterId())) {
+            return "this node belongs to cluster " + current.clusterId() + ", not to " + view.clusterId();
         }
-        if (!own.group().equals(view.group())) {
-            return "this node belongs to shard group " + own.group() + ", not to " + view.group();
+        if (!current.group().equals(view.group())) {
+            return "this node belongs to shard group " + current.group() + ", not to " + view.group();
         }
         // The metadata maps a node id to only one address. If it lists this node's id at the new address, the node has moved or was copied.
-        if (!place.uri().equals(uri) && !view.shows(uri, self)) {
-            return "this data directory belongs to the member at " + place.uri() + ", not to a member at " + uri;
+        if (!assignment.uri().equals(uri) && !view.hasMember(uri, self)) {
+            return "this data directory belongs to the member at " + assignment.uri() + ", not to a member at " + uri;
         }
         return null;
     }
 
     /** Decides whether to serve a request. The order of the checks matters: a definitely stale epoch is reported first. */
-    public static FenceDecision onFence(Situation now, Fence fence, Purpose purpose) {
-        Standing standing = now.standing();
-        Place place = standing.place();
-        if (place == null) return refuse(fence, "this node has not adopted a view of any shard group");
-        GroupView view = place.view();
-        if (!view.group().equals(fence.group())) return refuse(fence, "this node belongs to shard group " + view.group());
+    public static FenceDecision onFence(RuntimeState state, Fence fence, Purpose purpose) {
+        PersistentState persistent = state.persistent();
+        Assignment assignment = persistent.assignment();
+        if (assignment == null) return reject(fence, "this node has not adopted a view of any shard group");
+        GroupView view = assignment.view();
+        if (!view.group().equals(fence.group())) return reject(fence, "this node belongs to shard group " + view.group());
 
         Epoch epoch = fence.epoch();
-        if (epoch.compareTo(standing.seen()) < 0) return new FenceDecision.Refuse(new StaleEpoch(epoch, standing.seen()));
+        if (epoch.compareTo(persistent.seenEpoch()) < 0) return new FenceDecision.Reject(new StaleEpoch(epoch, persistent.seenEpoch()));
         if (epoch.compareTo(view.primaryEpoch()) > 0) {
             var error = new NotPrimary(fence.group(), "this node has not adopted a view of epoch " + epoch + " yet");
-            if (epoch.equals(standing.seen())) return new FenceDecision.Refuse(error);
+            if (epoch.equals(persistent.seenEpoch())) return new FenceDecision.Reject(error);
             return new FenceDecision.StepDown(
-                    new Situation(now.self(), new Standing(place, epoch, standing.led()), Epoch.NONE), error);
+                    new RuntimeState(state.self(), new PersistentState(assignment, epoch, persistent.ledEpoch()), Epoch.NONE), error);
         }
-        if (!place.isPrimary(now.self())) return refuse(fence, "the primary is " + view.primary().uri());
+        if (!assignment.isPrimary(state.self())) return reject(fence, "the primary is " + view.primary().uri());
         // A restarted primary has every write that it acknowledged, so it may serve reads until it learns of a promotion.
-        if (purpose == Purpose.WRITE && !now.leads(epoch)) return refuse(fence, NOT_PROMOTED);
+        if (purpose == Purpose.WRITE && !state.isLeading(epoch)) return reject(fence, NOT_PROMOTED);
         return new FenceDecision.Serve(epoch);
     }
 
     private static final String NOT_PROMOTED = "this node was restarted and must be promoted again";
 
-    private static FenceDecision refuse(Fence fence, String reason) {
-        return new FenceDecision.Refuse(new NotPrimary(fence.group(), reason));
+    private static FenceDecision reject(Fence fence, String reason) {
+        return new FenceDecision.Reject(new NotPrimary(fence.group(), reason));
     }
 
     /**
@@ -129,33 +129,33 @@ public final class MembershipPolicy {
      *
      * @throws IllegalStateException if the node has a view
      */
-    public static Situation claim(Situation now) {
-        Standing standing = now.standing();
-        if (standing.place() != null) throw new IllegalStateException("a group member cannot claim an epoch; it must be promoted");
-        Epoch own = standing.seen().next();
-        return new Situation(now.self(), new Standing(null, own, own), own);
+    public static RuntimeState claim(RuntimeState state) {
+        PersistentState persistent = state.persistent();
+        if (persistent.assignment() != null) throw new IllegalStateException("a group member cannot claim an epoch; it must be promoted");
+        Epoch epoch = persistent.seenEpoch().next();
+        return new RuntimeState(state.self(), new PersistentState(null, epoch, epoch), epoch);
     }
 
-    public static Role role(Situation now) {
-        Place place = now.standing().place();
-        if (place == null) return Role.STANDALONE;
-        return place.isPrimary(now.self()) ? Role.PRIMARY : Role.REPLICA;
+    public static Role role(RuntimeState state) {
+        Assignment assignment = state.persistent().assignment();
+        if (assignment == null) return Role.STANDALONE;
+        return assignment.isPrimary(state.self()) ? Role.PRIMARY : Role.REPLICA;
     }
 
-    public static Report report(Situation now) {
-        Role role = role(now);
-        Place place = now.standing().place();
-        if (place == null) return new Report(role, false, "this node has not adopted a view");
-        GroupView view = place.view();
-        boolean leads = role == Role.PRIMARY && now.leads(view.primaryEpoch());
-        String trouble = "";
+    public static Report report(RuntimeState state) {
+        Role role = role(state);
+        Assignment assignment = state.persistent().assignment();
+        if (assignment == null) return new Report(role, false, "this node has not adopted a view");
+        GroupView view = assignment.view();
+        boolean leads = role == Role.PRIMARY && state.isLeading(view.primaryEpoch());
+        String problem = "";
         if (role == Role.PRIMARY && !leads) {
-            trouble = now.standing().seen().compareTo(view.primaryEpoch()) > 0
-                    ? "epoch " + now.standing().seen() + " supersedes the epoch of this node's view"
+            problem = state.persistent().seenEpoch().compareTo(view.primaryEpoch()) > 0
+                    ? "epoch " + state.persistent().seenEpoch() + " supersedes the epoch of this node's view"
                     : NOT_PROMOTED;
-        } else if (role == Role.REPLICA && view.primary().uri().equals(place.uri())) {
-            trouble = "the view expects node " + view.primary().nodeId() + " at this address, but this is node " + now.self();
+        } else if (role == Role.REPLICA && view.primary().uri().equals(assignment.uri())) {
+            problem = "the view expects node " + view.primary().nodeId() + " at this address, but this is node " + state.self();
         }
-        return new Report(role, leads, trouble);
+        return new Report(role, leads, problem);
     }
 }

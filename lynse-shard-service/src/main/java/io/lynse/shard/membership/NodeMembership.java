@@ -4,9 +4,9 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Epoch;
 import io.lynse.model.NodeId;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.shard.membership.MembershipPolicy.Report;
-import io.lynse.shard.membership.Standing.Place;
+import io.lynse.shard.membership.PersistentState.Assignment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,15 +28,15 @@ public final class NodeMembership {
 
     private static final Logger log = LoggerFactory.getLogger(NodeMembership.class);
 
-    private final ReentrantLock changes = new ReentrantLock();
-    private final ReentrantReadWriteLock appends = new ReentrantReadWriteLock();
-    private final StandingFile file;
-    private volatile Situation now;
+    private final ReentrantLock stateLock = new ReentrantLock();
+    private final ReentrantReadWriteLock appendLock = new ReentrantReadWriteLock();
+    private final MembershipFile file;
+    private volatile RuntimeState state;
     private volatile boolean joining;
 
-    private NodeMembership(StandingFile file, Situation started) {
+    private NodeMembership(MembershipFile file, RuntimeState started) {
         this.file = file;
-        this.now = started;
+        this.state = started;
     }
 
     /**
@@ -47,26 +47,26 @@ public final class NodeMembership {
      * @throws IOException if the file is missing or corrupt; the message names the file
      */
     public static NodeMembership open(Path directory, NodeId self, boolean logHasEntries) throws IOException {
-        var file = new StandingFile(directory);
-        Optional<Standing> stored = file.read();
+        var file = new MembershipFile(directory);
+        Optional<PersistentState> stored = file.read();
         if (stored.isEmpty() && logHasEntries) {
             throw new IOException(directory.resolve("membership") + " is missing although the log has entries: restore the file,"
                     + " or move the data directory away and let the node be rebuilt");
         }
-        return new NodeMembership(file, Situation.started(self, stored.orElse(Standing.NEW)));
+        return new NodeMembership(file, RuntimeState.started(self, stored.orElse(PersistentState.NEW)));
     }
 
     public NodeId self() {
-        return now.self();
+        return state.self();
     }
 
     /** Returns the current state. */
-    public Situation situation() {
-        return now;
+    public RuntimeState state() {
+        return state;
     }
 
     public Report report() {
-        return MembershipPolicy.report(now);
+        return MembershipPolicy.report(state);
     }
 
     /**
@@ -74,13 +74,13 @@ public final class NodeMembership {
      *
      * @throws LynseException Conflict if this node is a cluster member, whose writes must go through a coordinator
      */
-    public <T> T alone(Function<Epoch, T> append) {
-        if (now.leading().equals(Epoch.NONE)) claim();
-        Lock shared = appends.readLock();
+    public <T> T appendStandalone(Function<Epoch, T> append) {
+        if (state.leadingEpoch().equals(Epoch.NONE)) claimEpoch();
+        Lock shared = appendLock.readLock();
         shared.lock();
         try {
-            requireAlone();
-            return append.apply(now.leading());
+            requireStandalone();
+            return append.apply(state.leadingEpoch());
         } finally {
             shared.unlock();
         }
@@ -88,14 +88,14 @@ public final class NodeMembership {
 
     /** Stops standalone appends so that the node can adopt its first view. When this method returns, no such append is running, and none starts until joining is aborted or the node restarts. */
     public void beginJoining() {
-        Lock exclusive = appends.writeLock();
+        Lock exclusive = appendLock.writeLock();
         exclusive.lock();
         joining = true;
         exclusive.unlock();
     }
 
     /** Resumes standalone operation because the node cannot join in its current state. */
-    public void giveUpJoining() {
+    public void abortJoining() {
         joining = false;
     }
 
@@ -104,22 +104,22 @@ public final class NodeMembership {
      *
      * @throws LynseException Internal if the state cannot be persisted
      */
-    public void become(Situation next) {
-        changes.lock();
+    public void transitionTo(RuntimeState next) {
+        stateLock.lock();
         try {
             adopt(next);
         } finally {
-            changes.unlock();
+            stateLock.unlock();
         }
     }
 
-    private void claim() {
-        changes.lock();
+    private void claimEpoch() {
+        stateLock.lock();
         try {
-            requireAlone();
-            if (now.leading().equals(Epoch.NONE)) adopt(MembershipPolicy.claim(now));
+            requireStandalone();
+            if (state.leadingEpoch().equals(Epoch.NONE)) adopt(MembershipPolicy.claim(state));
         } finally {
-            changes.unlock();
+            stateLock.unlock();
         }
     }
 
@@ -128,10 +128,10 @@ public final class NodeMembership {
      *
      * @throws LynseException Conflict that names a coordinator if this node is a cluster member, or Unavailable while it is joining
      */
-    public void requireAlone() {
-        Place place = now.standing().place();
-        if (place == null && joining) throw new LynseException(new LynseError.Unavailable("this node is joining a cluster", Duration.ofSeconds(1)));
-        if (place != null) throw toCoordinator("write", place);
+    public void requireStandalone() {
+        Assignment assignment = state.persistent().assignment();
+        if (assignment == null && joining) throw new LynseException(new LynseError.Unavailable("this node is joining a cluster", Duration.ofSeconds(1)));
+        if (assignment != null) throw useCoordinatorError("write", assignment);
     }
 
     /**
@@ -139,48 +139,48 @@ public final class NodeMembership {
      *
      * @throws LynseException Conflict if the read requires strong consistency and this node is a cluster member
      */
-    public void tellWhatIsRead(Reading reading) {
-        Place place = now.standing().place();
-        if (place == null) return;
-        if (reading.consistency() == Reading.Consistency.STRONG) throw toCoordinator("read", place);
-        reading.unconfirmed("this node serves only its local data of shard group " + place.view().group() + ", which may be stale");
+    public void checkDirectRead(ReadContext reading) {
+        Assignment assignment = state.persistent().assignment();
+        if (assignment == null) return;
+        if (reading.consistency() == ReadContext.Consistency.STRONG) throw useCoordinatorError("read", assignment);
+        reading.unconfirmed("this node serves only its local data of shard group " + assignment.view().group() + ", which may be stale");
     }
 
-    private static LynseException toCoordinator(String what, Place place) {
-        String door = place.view().coordinatorUri();
-        return new LynseException(new LynseError.Conflict("this node is a member of shard group " + place.view().group()
-                + " of a cluster: " + what + " through its coordinator" + (door.isEmpty() ? "" : " at " + door)));
+    private static LynseException useCoordinatorError(String operation, Assignment assignment) {
+        String coordinatorUri = assignment.view().coordinatorUri();
+        return new LynseException(new LynseError.Conflict("this node is a member of shard group " + assignment.view().group()
+                + " of a cluster: " + operation + " through its coordinator" + (coordinatorUri.isEmpty() ? "" : " at " + coordinatorUri)));
     }
 
-    private void adopt(Situation next) {
-        if (now.leading().equals(next.leading())) {
-            keep(next);
+    private void adopt(RuntimeState next) {
+        if (state.leadingEpoch().equals(next.leadingEpoch())) {
+            persistAndPublish(next);
             return;
         }
-        Lock exclusive = appends.writeLock();
+        Lock exclusive = appendLock.writeLock();
         exclusive.lock();
         try {
-            keep(next);
+            persistAndPublish(next);
         } finally {
             exclusive.unlock();
         }
     }
 
-    private void keep(Situation next) {
+    private void persistAndPublish(RuntimeState next) {
         try {
-            file.write(next.standing());
+            file.write(next.persistent());
         } catch (UncheckedIOException failed) {
             // The disk may now hold the new state while memory holds the old one. That is safe, because the old state promises less.
             throw new LynseException(new LynseError.Internal(String.valueOf(failed.getMessage())), failed);
         }
-        Situation before = now;
-        now = next;
-        if (before.leading().equals(next.leading()) && MembershipPolicy.role(before) == MembershipPolicy.role(next)) return;
+        RuntimeState before = state;
+        state = next;
+        if (before.leadingEpoch().equals(next.leadingEpoch()) && MembershipPolicy.role(before) == MembershipPolicy.role(next)) return;
         log.atInfo()
                 .addKeyValue("role", MembershipPolicy.role(next).text())
                 .addKeyValue("role_before", MembershipPolicy.role(before).text())
-                .addKeyValue("epoch_seen", next.standing().seen())
-                .addKeyValue("epoch_leading", next.leading())
+                .addKeyValue("epoch_seen", next.persistent().seenEpoch())
+                .addKeyValue("epoch_leading", next.leadingEpoch())
                 .log("membership changed");
     }
 }

@@ -43,7 +43,7 @@ public final class ViewWire {
                 .setPrimary(message(view.primary()))
                 .setCoordinatorUri(view.coordinatorUri())
                 .addAllOwners(view.owners())
-                .setAsync(!view.durability().mirrors())
+                .setAsync(!view.durability().synchronous())
                 .setMinActiveMembers(view.durability().minActiveMembers());
         for (Replica replica : view.replicas()) {
             out.addReplicasBuilder().setMember(message(replica.member())).setState(replica.state().text());

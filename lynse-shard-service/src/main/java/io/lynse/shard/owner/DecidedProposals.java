@@ -17,16 +17,16 @@ final class DecidedProposals {
 
     record Key(ByteString proposer, long proposal) {}
 
-    private final int kept;
+    private final int capacity;
     private final SequencedMap<Key, ProposeReply> replies = new LinkedHashMap<>();
 
     /**
      * Creates an empty cache.
      *
-     * @param kept the capacity, which must be equal on all owners, so that no owner applies a proposal that another treats as a duplicate
+     * @param capacity the capacity, which must be equal on all owners, so that no owner applies a proposal that another treats as a duplicate
      */
-    DecidedProposals(int kept) {
-        this.kept = kept;
+    DecidedProposals(int capacity) {
+        this.capacity = capacity;
     }
 
     @Nullable ProposeReply replyTo(Key proposal) {
@@ -35,7 +35,7 @@ final class DecidedProposals {
 
     void add(Key proposal, ProposeReply reply) {
         replies.put(proposal, reply);
-        if (replies.size() > kept) replies.pollFirstEntry();
+        if (replies.size() > capacity) replies.pollFirstEntry();
     }
 
     /** Returns the cached replies, oldest first. */
@@ -44,8 +44,8 @@ final class DecidedProposals {
                 .setProposerId(decided.getKey().proposer()).setProposalId(decided.getKey().proposal()).setReply(decided.getValue()).build()).toList();
     }
 
-    void replace(List<DecidedProposal> others) {
+    void replace(List<DecidedProposal> proposals) {
         replies.clear();
-        for (DecidedProposal other : others) add(new Key(other.getProposerId(), other.getProposalId()), other.getReply());
+        for (DecidedProposal proposal : proposals) add(new Key(proposal.getProposerId(), proposal.getProposalId()), proposal.getReply());
     }
 }

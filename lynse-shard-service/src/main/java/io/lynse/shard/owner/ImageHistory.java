@@ -17,10 +17,10 @@ public final class ImageHistory {
      *
      * @param image null if the cluster has not been formed yet
      */
-    public record Held(long position, @Nullable ClusterImage image) {}
+    public record PositionedImage(long position, @Nullable ClusterImage image) {}
 
     /** What changed after a position. */
-    public sealed interface News {
+    public sealed interface Update {
         long position();
 
         /**
@@ -28,49 +28,49 @@ public final class ImageHistory {
          *
          * @param records the records of all entries after the requested position, in order; empty if nothing changed before the timeout
          */
-        record Changes(long position, List<MetadataRecord> records) implements News {
+        record Changes(long position, List<MetadataRecord> records) implements Update {
             public Changes {
                 records = List.copyOf(records);
             }
         }
 
         /** A full image, sent if the changes are no longer retained or the watcher has no image yet. */
-        record Whole(long position, ClusterImage image) implements News {}
+        record FullImage(long position, ClusterImage image) implements Update {}
     }
 
     private record Change(long position, List<MetadataRecord> records) {}
 
-    private final int depth;
+    private final int capacity;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition advanced = lock.newCondition();
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
-    private volatile Held held = new Held(0, null);
-    private long forgottenUpTo; // all changes after this position are in the deque
+    private volatile PositionedImage current = new PositionedImage(0, null);
+    private long discardedUpTo; // all changes after this position are in the deque
 
     /**
      * Creates an empty history.
      *
-     * @param depth the number of changes to retain
+     * @param capacity the number of changes to retain
      */
-    ImageHistory(int depth) {
-        this.depth = depth;
+    ImageHistory(int capacity) {
+        this.capacity = capacity;
     }
 
-    public Held held() {
-        return held;
+    public PositionedImage current() {
+        return current;
     }
 
     /** Records an applied Raft entry. An entry that changed nothing still advances the position. */
     void advance(long position, @Nullable ClusterImage image, List<MetadataRecord> records) {
         lock.lock();
         try {
-            if (held.image() == null) {
-                forgottenUpTo = position; // earlier watchers have no image to apply changes to
+            if (current.image() == null) {
+                discardedUpTo = position; // earlier watchers have no image to apply changes to
             } else if (!records.isEmpty()) {
                 changes.addLast(new Change(position, records));
-                if (changes.size() > depth) forgottenUpTo = changes.removeFirst().position();
+                if (changes.size() > capacity) discardedUpTo = changes.removeFirst().position();
             }
-            held = new Held(position, image);
+            current = new PositionedImage(position, image);
             advanced.signalAll();
         } finally {
             lock.unlock();
@@ -82,8 +82,8 @@ public final class ImageHistory {
         lock.lock();
         try {
             changes.clear();
-            forgottenUpTo = position;
-            held = new Held(position, image);
+            discardedUpTo = position;
+            current = new PositionedImage(position, image);
             advanced.signalAll();
         } finally {
             lock.unlock();
@@ -95,27 +95,27 @@ public final class ImageHistory {
      *
      * @return an update without records if the wait times out
      */
-    public News after(long position, long nanos) throws InterruptedException {
+    public Update awaitUpdate(long position, long timeoutNanos) throws InterruptedException {
         lock.lock();
         try {
-            long left = nanos;
-            while (!isNews(position)) {
-                if (left <= 0) return new News.Changes(position, List.of());
+            long left = timeoutNanos;
+            while (!hasUpdateAfter(position)) {
+                if (left <= 0) return new Update.Changes(position, List.of());
                 left = advanced.awaitNanos(left);
             }
-            ClusterImage image = held.image();
-            if (image != null && position < forgottenUpTo) return new News.Whole(held.position(), image);
+            ClusterImage image = current.image();
+            if (image != null && position < discardedUpTo) return new Update.FullImage(current.position(), image);
             var records = new ArrayList<MetadataRecord>();
             for (Change change : changes) {
                 if (change.position() > position) records.addAll(change.records());
             }
-            return new News.Changes(held.position(), records);
+            return new Update.Changes(current.position(), records);
         } finally {
             lock.unlock();
         }
     }
 
-    private boolean isNews(long position) {
-        return held.image() != null && position < held.position();
+    private boolean hasUpdateAfter(long position) {
+        return current.image() != null && position < current.position();
     }
 }

@@ -9,8 +9,8 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.NodeId;
 import io.lynse.model.RaftRole;
-import io.lynse.shard.owner.raft.Followers;
-import io.lynse.shard.owner.raft.OwnerLines;
+import io.lynse.shard.owner.raft.CommitNotifier;
+import io.lynse.shard.owner.raft.OwnerChannels;
 import io.lynse.shard.owner.raft.RaftInbound;
 import io.lynse.shard.owner.raft.SharedPortRpc;
 import io.lynse.wire.v1.MissesLeaderReply;
@@ -61,102 +61,102 @@ import org.slf4j.LoggerFactory;
 public final class MetadataOwner implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(MetadataOwner.class);
-    private static final int CHANGES_KEPT = 4096;
+    private static final int RETAINED_CHANGES = 4096;
 
     private final RaftServer raft;
     private final RaftInbound inbound;
     private final ImageHistory history;
-    private final OpenProposals open;
-    private final OwnerLines lines;
-    private final Followers followers;
-    private final LeaderWatch watch;
+    private final PendingProposals pendingProposals;
+    private final OwnerChannels channels;
+    private final CommitNotifier commitNotifier;
+    private final LeaderMonitor leaderMonitor;
     private final ClientId self = ClientId.randomId();
-    private final AtomicLong calls = new AtomicLong();
-    private final OwnerChanges changes;
-    private final DiskWatch disk;
-    private final Dismissal dismissal;
-    private final Turn turn;
+    private final AtomicLong callIds = new AtomicLong();
+    private final OwnerReconfiguration reconfiguration;
+    private final LeaderDiskMonitor diskMonitor;
+    private final RemovalDetector removalDetector;
+    private final ShutdownOrder shutdownOrder;
 
-    private MetadataOwner(RaftServer raft, SharedPortRpc.Link link, ImageHistory history, OpenProposals open, Function<String, ManagedChannel> connect) {
+    private MetadataOwner(RaftServer raft, SharedPortRpc.Link link, ImageHistory history, PendingProposals pendingProposals, Function<String, ManagedChannel> connect) {
         this.raft = raft;
         this.inbound = link.inbound();
         this.history = history;
-        this.open = open;
-        this.lines = link.lines();
-        this.followers = link.followers();
-        this.watch = new LeaderWatch(raft.getId().toString(), new FollowedLeader(raft), lines);
-        var others = new OtherOwners(connect);
-        this.dismissal = new Dismissal(others);
-        this.turn = new Turn(others);
-        this.changes = new OwnerChanges(raft, self, calls, this::confirmed, this::describe);
-        this.disk = new DiskWatch(raft, changes);
+        this.pendingProposals = pendingProposals;
+        this.channels = link.channels();
+        this.commitNotifier = link.commitNotifier();
+        this.leaderMonitor = new LeaderMonitor(raft.getId().toString(), new KnownLeader(raft), channels);
+        var peers = new OwnerPeers(connect);
+        this.removalDetector = new RemovalDetector(peers);
+        this.shutdownOrder = new ShutdownOrder(peers);
+        this.reconfiguration = new OwnerReconfiguration(raft, self, callIds, this::confirmRead, this::describe);
+        this.diskMonitor = new LeaderDiskMonitor(raft, reconfiguration);
     }
 
     /**
      * Starts the Raft server, and the group in its directory if there is one.
      *
-     * @param folder the Raft storage directory on this node
+     * @param directory the Raft storage directory on this node
      * @param connect opens an authenticated channel to an owner at {@code host:port}
      * @throws IOException if the directory cannot be read or written
      * @throws IllegalStateException if the Raft log is corrupt
      */
     public static MetadataOwner start(
-            Path folder, NodeId node, OwnerSettings settings, Function<String, ManagedChannel> connect) throws IOException {
-        Files.createDirectories(folder);
-        var properties = settings.properties(folder);
-        RaftLogRecovery.recover(folder);
-        LogBehindSnapshot.drop(folder, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
+            Path directory, NodeId node, OwnerSettings settings, Function<String, ManagedChannel> connect) throws IOException {
+        Files.createDirectories(directory);
+        var properties = settings.properties(directory);
+        RaftLogRecovery.recover(directory);
+        SnapshotGapRepair.repair(directory, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
         RaftConfigKeys.Rpc.setType(properties, new SharedPortRpc());
-        var link = new SharedPortRpc.Link(new RaftInbound(), new OwnerLines(connect, System::nanoTime), new Followers());
-        var history = new ImageHistory(CHANGES_KEPT);
-        var open = new OpenProposals();
+        var link = new SharedPortRpc.Link(new RaftInbound(), new OwnerChannels(connect, System::nanoTime), new CommitNotifier());
+        var history = new ImageHistory(RETAINED_CHANGES);
+        var pendingProposals = new PendingProposals();
         RaftServer raft = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node.value()))
-                .setStateMachineRegistry(_ -> new ImageMachine(history, open::appended))
+                .setStateMachineRegistry(_ -> new MetadataStateMachine(history, pendingProposals::markAppended))
                 .setProperties(properties)
                 .setParameters(link.asParameters())
                 .build();
         raft.start();
-        var owner = new MetadataOwner(raft, link, history, open, connect);
+        var owner = new MetadataOwner(raft, link, history, pendingProposals, connect);
         owner.group().ifPresent(group -> log.atInfo().addKeyValue("group", group.getUuid()).log("resuming as a metadata owner"));
         return owner;
     }
 
     /** Returns whether Raft has stopped unexpectedly on this owner. The node must then be restarted, because the group would silently continue without it. Raft stopping on a removed owner is expected and does not count. */
-    public boolean ended() {
-        OwnerReport now = describe();
-        if (!now.getClosed() || hasLeft(now)) return false;
-        dismissal.ask(now);
+    public boolean hasFailed() {
+        OwnerReport report = describe();
+        if (!report.getClosed() || isRemoved(report)) return false;
+        removalDetector.checkAsync(report);
         return true;
     }
 
     /** Returns whether this node has been removed from the owners, according to its own configuration or to another owner. */
-    private boolean hasLeft(OwnerReport now) {
-        return dismissal.known() || now.getOwnersCount() > 0 && now.getOwnersList().stream().noneMatch(owner -> owner.getNodeId().equals(now.getNodeId()));
+    private boolean isRemoved(OwnerReport report) {
+        return removalDetector.removed() || report.getOwnersCount() > 0 && report.getOwnersList().stream().noneMatch(owner -> owner.getNodeId().equals(report.getNodeId()));
     }
 
     /**
      * Waits before shutdown until the other owners, if there are any, can continue without this node.
      *
-     * @param inVain returns true if waiting is pointless because nothing needs the owners any more
+     * @param shouldAbort returns true if waiting is pointless because nothing needs the owners any more
      */
-    public void awaitTurnToLeave(Deadline deadline, BooleanSupplier inVain) {
-        OwnerReport now = describe();
-        if (now.getOwnersCount() > 1 && !now.getClosed() && !hasLeft(now)) turn.await(this::describe, () -> deadline.passed() || inVain.getAsBoolean());
+    public void awaitTurnToLeave(Deadline deadline, BooleanSupplier shouldAbort) {
+        OwnerReport report = describe();
+        if (report.getOwnersCount() > 1 && !report.getClosed() && !isRemoved(report)) shutdownOrder.await(this::describe, () -> deadline.passed() || shouldAbort.getAsBoolean());
     }
 
     /** Transfers Raft leadership if this owner is the leader. Call this before the node closes its port. Otherwise the node would remain the leader until the process exits, and nothing could commit in the meantime. */
-    public void leaveLead(Duration within) {
-        turn.go();
-        OwnerReport now = describe();
-        if (RaftRole.parse(now.getRole()) != RaftRole.LEADER) return;
-        List<Owner> heirs = turn.heirs(now);
-        if (heirs.isEmpty()) return;
+    public void transferLeadership(Duration timeout) {
+        shutdownOrder.markStopping();
+        OwnerReport report = describe();
+        if (RaftRole.parse(report.getRole()) != RaftRole.LEADER) return;
+        List<Owner> successors = shutdownOrder.successors(report);
+        if (successors.isEmpty()) return;
         try {
-            changes.handOver(ownGroup(), heirs).get(within.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException | LynseException stays) {
-            log.atWarn().addKeyValue("heirs", heirs.stream().map(Owner::getNodeId).toList()).addKeyValue("reason", stays.toString()).log("stopping while still the metadata leader; leadership transfer failed");
-        } catch (InterruptedException hurried) {
+            reconfiguration.transferLeadership(ownGroup(), successors).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | LynseException failure) {
+            log.atWarn().addKeyValue("heirs", successors.stream().map(Owner::getNodeId).toList()).addKeyValue("reason", failure.toString()).log("stopping while still the metadata leader; leadership transfer failed");
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
@@ -167,8 +167,8 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     /** Reports whether the leader refuses connections from this owner too. Blocks briefly. */
-    public MissesLeaderReply missesLeader(MissesLeaderRequest asked) {
-        return watch.word(asked);
+    public MissesLeaderReply missesLeader(MissesLeaderRequest request) {
+        return leaderMonitor.leaderStatus(request);
     }
 
     /** Returns the local image and its recent changes. */
@@ -187,17 +187,17 @@ public final class MetadataOwner implements AutoCloseable {
      *
      * @throws LynseException Unavailable if it is not, because its image could then be arbitrarily stale
      */
-    public void requireLed() {
+    public void requireLeader() {
         RaftServer.Division division = division();
-        boolean led = division.getInfo().getLeaderId() != null && division.getRaftConf().getPeer(raft.getId()) != null;
-        if (!led) throw unavailable("this metadata owner has no contact with a leader");
+        boolean hasLeader = division.getInfo().getLeaderId() != null && division.getRaftConf().getPeer(raft.getId()) != null;
+        if (!hasLeader) throw unavailable("this metadata owner has no contact with a leader");
     }
 
     private RaftServer.Division division() {
         try {
             return raft.getDivision(ownGroup());
-        } catch (IOException ended) {
-            throw unavailable(String.valueOf(ended));
+        } catch (IOException closed) {
+            throw unavailable(String.valueOf(closed));
         }
     }
 
@@ -211,27 +211,27 @@ public final class MetadataOwner implements AutoCloseable {
      * @param proposer 16 bytes
      * @return a future that fails with Unavailable if this attempt can never commit, or with OutcomeUnknown if it still may
      */
-    public CompletableFuture<Proposed> propose(byte[] proposer, long proposal, OwnerEntry entry) {
+    public CompletableFuture<ProposalResult> propose(byte[] proposer, long proposal, OwnerEntry entry) {
         RaftClientRequest request = request(RaftClientRequest.writeRequestType())
                 .setClientId(ClientId.valueOf(UnsafeByteOperations.unsafeWrap(proposer)))
                 .setCallId(proposal)
-                .setMessage(Message.valueOf(ImageMachine.shaded(entry.toByteString())))
+                .setMessage(Message.valueOf(MetadataStateMachine.toRatisBytes(entry.toByteString())))
                 .build();
-        open.begin(request);
+        pendingProposals.begin(request);
         return submit(request).handle((reply, failure) -> {
-            boolean appended = open.end(request);
+            boolean appended = pendingProposals.end(request);
             if (reply != null && reply.isSuccess()) {
-                followers.tellCommitted(reply.getLogIndex());
-                return new Proposed.Decided(decided(reply));
+                commitNotifier.notifyCommitted(reply.getLogIndex());
+                return new ProposalResult.Committed(parseReply(reply));
             }
             RaftPeer leader = reply == null || reply.getNotLeaderException() == null ? null : reply.getNotLeaderException().getSuggestedLeader();
-            if (leader != null && !appended) return new Proposed.Elsewhere(owner(leader));
+            if (leader != null && !appended) return new ProposalResult.NotLeader(owner(leader));
             String reason = "the metadata owners did not commit the change: " + cause(reply, failure);
             throw appended ? new LynseException(new LynseError.OutcomeUnknown(reason)) : unavailable(reason);
         });
     }
 
-    private static ProposeReply decided(RaftClientReply reply) {
+    private static ProposeReply parseReply(RaftClientReply reply) {
         try {
             return ProposeReply.parseFrom(reply.getMessage().getContent().asReadOnlyByteBuffer());
         } catch (InvalidProtocolBufferException impossible) {
@@ -245,23 +245,23 @@ public final class MetadataOwner implements AutoCloseable {
      * @return a future that fails with Unavailable if a quorum does not confirm the read in time
      */
     public CompletableFuture<ReadImageReply> read() {
-        return confirmed().thenApply(ImageMachine::state);
+        return confirmRead().thenApply(MetadataStateMachine::readReply);
     }
 
-    private CompletableFuture<ImageHistory.Held> confirmed() {
+    private CompletableFuture<ImageHistory.PositionedImage> confirmRead() {
         // A single owner would otherwise confirm the state of its last snapshot before it has replayed the log after it.
         DivisionInfo info = division().getInfo();
         if (info.isLeader() && !info.isLeaderReady()) throw unavailable("this metadata owner was just elected leader and is not ready yet");
-        RaftClientRequest request = request(RaftClientRequest.readRequestType()).setClientId(self).setCallId(calls.incrementAndGet()).build();
+        RaftClientRequest request = request(RaftClientRequest.readRequestType()).setClientId(self).setCallId(callIds.incrementAndGet()).build();
         return submit(request).handle((reply, failure) -> {
-            if (reply != null && reply.isSuccess()) return history.held();
+            if (reply != null && reply.isSuccess()) return history.current();
             throw unavailable("the metadata owners cannot confirm the read: " + cause(reply, failure));
         });
     }
 
     /** Returns the local image without contacting other owners. It may be stale. */
-    public ReadImageReply readHere() {
-        return ImageMachine.state(history.held());
+    public ReadImageReply readLocal() {
+        return MetadataStateMachine.readReply(history.current());
     }
 
     private RaftClientRequest.Builder request(RaftClientRequest.Type type) {
@@ -293,14 +293,14 @@ public final class MetadataOwner implements AutoCloseable {
 
     /** Returns this node's status as a metadata owner. */
     public OwnerReport describe() {
-        var out = OwnerReport.newBuilder().setNodeId(raft.getId().toString()).setDeparture(turn.state());
+        var out = OwnerReport.newBuilder().setNodeId(raft.getId().toString()).setDeparture(shutdownOrder.state());
         RaftGroupId group = group().orElse(null);
         if (group == null) return out.build();
         out.setGroupId(group.getUuid().toString());
-        ImageHistory.Held held = history.held();
-        ClusterImage image = held.image();
+        ImageHistory.PositionedImage current = history.current();
+        ClusterImage image = current.image();
         if (image != null) out.setClusterId(image.clusterId()).setMetaEpoch(image.metaEpoch());
-        out.setApplied(held.position());
+        out.setApplied(current.position());
         try {
             RaftServer.Division division = raft.getDivision(group);
             var info = division.getInfo();
@@ -319,7 +319,7 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     static List<Owner> owners(RaftServer.Division division) {
-        return OwnerSteps.sorted(division.getRaftConf().getCurrentPeers().stream().map(MetadataOwner::owner).toList());
+        return ReconfigurationSteps.sorted(division.getRaftConf().getCurrentPeers().stream().map(MetadataOwner::owner).toList());
     }
 
     static Owner owner(RaftPeer peer) {
@@ -341,31 +341,31 @@ public final class MetadataOwner implements AutoCloseable {
      * @throws LynseException Conflict if the node belongs to another group
      */
     public synchronized OwnerReport join(UUID id, List<Owner> owners) {
-        var wanted = RaftGroupId.valueOf(id);
-        RaftGroupId known = group().orElse(null);
-        if (wanted.equals(known)) return awake(wanted, owners);
-        if (known != null && !(!owners.isEmpty() && hasLeft(describe()))) {
-            throw new LynseException(new LynseError.Conflict("node " + raft.getId() + " stores the metadata of Raft group " + known.getUuid() + ", not of " + id));
+        var requestedGroup = RaftGroupId.valueOf(id);
+        RaftGroupId currentGroup = group().orElse(null);
+        if (requestedGroup.equals(currentGroup)) return restartGroupIfNeeded(requestedGroup, owners);
+        if (currentGroup != null && !(!owners.isEmpty() && isRemoved(describe()))) {
+            throw new LynseException(new LynseError.Conflict("node " + raft.getId() + " stores the metadata of Raft group " + currentGroup.getUuid() + ", not of " + id));
         }
         if (!owners.isEmpty() && owners.stream().noneMatch(owner -> owner.getNodeId().equals(raft.getId().toString()))) {
             throw new LynseException(LynseError.invalid("owners", "node " + raft.getId() + " is not among the founding owners of the group"));
         }
-        if (known != null) manage(GroupManagementRequest.newRemove(self, raft.getId(), calls.incrementAndGet(), known, true, false));
-        manage(GroupManagementRequest.newAdd(self, raft.getId(), calls.incrementAndGet(), RaftGroup.valueOf(wanted, peers(owners)), true));
-        dismissal.forget();
+        if (currentGroup != null) manage(GroupManagementRequest.newRemove(self, raft.getId(), callIds.incrementAndGet(), currentGroup, true, false));
+        manage(GroupManagementRequest.newAdd(self, raft.getId(), callIds.incrementAndGet(), RaftGroup.valueOf(requestedGroup, peers(owners)), true));
+        removalDetector.reset();
         log.atInfo().addKeyValue("group", id).addKeyValue("owners", owners.size()).log("this node became a metadata owner");
         return describe();
     }
 
     /** Restarts the Raft group on this node if needed, without restarting the node. Ratis shuts down the division of a removed owner, which then responds to no one. Ratis also keeps the peers of a new group only in memory until it has a leader, so a node that was stopped before that needs the list again. */
-    private OwnerReport awake(RaftGroupId group, List<Owner> owners) {
-        OwnerReport now = describe();
-        boolean forgot = !owners.isEmpty() && now.getOwnersCount() == 0 && !now.getRole().isEmpty();
-        if (!forgot && (!now.getClosed() || !hasLeft(now))) return now;
-        manage(GroupManagementRequest.newRemove(self, raft.getId(), calls.incrementAndGet(), group, false, false));
-        manage(GroupManagementRequest.newAdd(self, raft.getId(), calls.incrementAndGet(), RaftGroup.valueOf(group, peers(forgot ? owners : List.of())), false));
-        dismissal.forget();
-        log.atInfo().addKeyValue("group", group.getUuid()).log(forgot
+    private OwnerReport restartGroupIfNeeded(RaftGroupId group, List<Owner> owners) {
+        OwnerReport report = describe();
+        boolean lostPeers = !owners.isEmpty() && report.getOwnersCount() == 0 && !report.getRole().isEmpty();
+        if (!lostPeers && (!report.getClosed() || !isRemoved(report))) return report;
+        manage(GroupManagementRequest.newRemove(self, raft.getId(), callIds.incrementAndGet(), group, false, false));
+        manage(GroupManagementRequest.newAdd(self, raft.getId(), callIds.incrementAndGet(), RaftGroup.valueOf(group, peers(lostPeers ? owners : List.of())), false));
+        removalDetector.reset();
+        log.atInfo().addKeyValue("group", group.getUuid()).log(lostPeers
                 ? "restored the list of metadata owners on this node"
                 : "waiting to be added as a metadata owner again");
         return describe();
@@ -380,20 +380,20 @@ public final class MetadataOwner implements AutoCloseable {
         }
     }
 
-    /** Changes the set of owners. See {@link OwnerChanges#change}. */
-    public CompletableFuture<OwnerChanges.Changed> change(List<Owner> expected, List<Owner> wanted, @Nullable LeaseEpoch lease) {
-        return changes.change(ownGroup(), expected, wanted, lease);
+    /** Changes the set of owners. See {@link OwnerReconfiguration#change}. */
+    public CompletableFuture<OwnerReconfiguration.Progress> changeOwners(List<Owner> expected, List<Owner> target, @Nullable LeaseEpoch lease) {
+        return reconfiguration.change(ownGroup(), expected, target, lease);
     }
 
     @Override
     public void close() {
-        watch.close();
-        disk.close();
+        leaderMonitor.close();
+        diskMonitor.close();
         try {
             raft.close();
         } catch (IOException failed) {
             log.atWarn().setCause(failed).log("failed to close the Raft server cleanly");
         }
-        lines.close();
+        channels.close();
     }
 }

@@ -51,9 +51,9 @@ final class RaftLogRecovery {
      * @throws IllegalStateException if a segment is corrupt; that file is left unchanged
      * @throws IOException if the directory cannot be read or written
      */
-    static void recover(Path folder) throws IOException {
-        for (Path group : LogBehindSnapshot.files(folder)) {
-            List<SegmentFile> segments = LogBehindSnapshot.files(group.resolve("current")).stream()
+    static void recover(Path directory) throws IOException {
+        for (Path group : SnapshotGapRepair.files(directory)) {
+            List<SegmentFile> segments = SnapshotGapRepair.files(group.resolve("current")).stream()
                     .flatMap(path -> SegmentFile.parse(path).stream())
                     .sorted(Comparator.comparingLong(SegmentFile::firstIndex))
                     .toList();

@@ -17,5 +17,5 @@ public interface GroupMetadata {
      * @param command the command, or null to only read
      * @return the group after the command, whether it was accepted or rejected. The future fails promptly if no owner responds; the command may then still be accepted, now or later.
      */
-    CompletableFuture<ShardGroupImage> ask(List<String> owners, ShardGroupId group, @Nullable Command command);
+    CompletableFuture<ShardGroupImage> submitAndRead(List<String> owners, ShardGroupId group, @Nullable Command command);
 }

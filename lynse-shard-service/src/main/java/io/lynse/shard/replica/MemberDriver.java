@@ -12,8 +12,8 @@ import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.MembershipPolicy.FenceDecision;
 import io.lynse.shard.membership.MembershipPolicy.Purpose;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.membership.Standing;
-import io.lynse.shard.replication.Answer;
+import io.lynse.shard.membership.PersistentState;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.Event.Consistency;
@@ -22,13 +22,13 @@ import io.lynse.shard.replication.MemberLog;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationSettings;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.snapshot.CatchUpProgress;
-import io.lynse.storage.NodeCopy;
+import io.lynse.storage.LocalReplica;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
-import io.lynse.storage.directory.GivenUp;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.directory.RebuildMarker;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.v1.MemberMessage;
 import java.time.Duration;
@@ -51,26 +51,26 @@ public final class MemberDriver implements AutoCloseable {
     public static final ReplicationSettings SETTINGS = settings(ReplicationSettings.DEFAULT.replicationTimeout(), ReplicationSettings.DEFAULT.checksumInterval());
 
     /** The engine holds the full deduplication table. The core caches only enough results to avoid appending a prompt retry again. */
-    private static final int REMEMBERED_LSNS = 10_000;
+    private static final int DEDUPLICATION_WINDOW = 10_000;
 
     private static final int REQUESTS_MAX = 10_000;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     /** How long a default read waits for confirmation. A hung primary never confirms, and the caller may succeed on another member. */
-    private static final Duration CONFIRM_MAX = Duration.ofSeconds(1);
+    private static final Duration READ_CONFIRMATION_TIMEOUT = Duration.ofSeconds(1);
     /** A member that does not return its status within this time is considered hung. */
-    private static final Duration LOOK_MAX = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
-    private final NodeCopy storage;
+    private final LocalReplica storage;
     private final NodeMembership membership;
-    private final Newcomer newcomer;
-    private final Refill refill;
-    private final Peers peers;
+    private final UnassignedNode unassigned;
+    private final ReplicaRebuild rebuild;
+    private final ReplicationPeers peers;
     private final GroupMetadata metadata;
     private final ReplicationSettings settings;
     private final LongSupplier nanos;
-    private final Semaphore requests = new Semaphore(REQUESTS_MAX);
-    private final Leaving leaving;
+    private final Semaphore requestPermits = new Semaphore(REQUESTS_MAX);
+    private final ShutdownHandover shutdown;
     private volatile @Nullable Running running;
     private boolean closed;
 
@@ -79,10 +79,10 @@ public final class MemberDriver implements AutoCloseable {
     /**
      * The response to a coordinator's probe.
      *
-     * @param refusal why the probe's view was rejected; empty if it was adopted or was not newer
+     * @param rejection why the probe's view was rejected; empty if it was adopted or was not newer
      * @param unreached the members that this node cannot reach, as a map from address to reason
      */
-    public record Seen(Optional<String> refusal, MemberReport report, Map<String, String> unreached) {}
+    public record ProbeResult(Optional<String> rejection, MemberReport report, Map<String, String> unreached) {}
 
     /**
      * Returns the default settings with the given overrides.
@@ -91,62 +91,62 @@ public final class MemberDriver implements AutoCloseable {
      * @param checksumInterval the interval between checksum comparisons
      */
     public static ReplicationSettings settings(Duration replicationTimeout, Duration checksumInterval) {
-        ReplicationSettings usual = ReplicationSettings.DEFAULT;
+        ReplicationSettings defaults = ReplicationSettings.DEFAULT;
         return new ReplicationSettings(
-                replicationTimeout, usual.heartbeat(), usual.retry(), usual.filesTimeout(), usual.handOverTimeout(), checksumInterval,
-                usual.waitingWritesMax(), REMEMBERED_LSNS, usual.applyLagMax());
+                replicationTimeout, defaults.heartbeat(), defaults.retry(), defaults.snapshotTimeout(), defaults.handOverTimeout(), checksumInterval,
+                defaults.pendingWritesMax(), DEDUPLICATION_WINDOW, defaults.applyLagMax());
     }
 
     private MemberDriver(
-            NodeCopy storage, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
+            LocalReplica storage, NodeMembership membership, ReplicaRebuild rebuild, ReplicationPeers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
         this.storage = storage;
         this.membership = membership;
-        this.newcomer = new Newcomer(storage, membership);
-        this.refill = refill;
+        this.unassigned = new UnassignedNode(storage, membership);
+        this.rebuild = rebuild;
         this.peers = peers;
         this.metadata = metadata;
         this.settings = settings;
         this.nanos = nanos;
-        this.leaving = new Leaving(nanos);
+        this.shutdown = new ShutdownHandover(nanos);
     }
 
     /**
      * Starts the driver from the node's persisted state. The driver must be closed before the engine.
      *
-     * @param refill closed together with the driver
+     * @param rebuild closed together with the driver
      * @param nanos the monotonic clock
      */
     public static MemberDriver start(
-            NodeCopy storage, NodeMembership membership, Refill refill, Peers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
-        var driver = new MemberDriver(storage, membership, refill, peers, metadata, settings, nanos);
-        if (membership.situation().standing().place() != null) driver.begin();
-        else driver.newcomer.stayAlone();
+            LocalReplica storage, NodeMembership membership, ReplicaRebuild rebuild, ReplicationPeers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
+        var driver = new MemberDriver(storage, membership, rebuild, peers, metadata, settings, nanos);
+        if (membership.state().persistent().assignment() != null) driver.begin();
+        else driver.unassigned.resumeStandalone();
         return driver;
     }
 
     private synchronized Running begin() {
-        Running before = running;
-        if (before != null) return before;
+        Running existing = running;
+        if (existing != null) return existing;
         if (closed) throw stopping();
-        var own = new OwnState(storage, refill);
-        ReplicatedLog log = own.log();
-        if (log != null) log.commitBy(new CommitRule.WhenTold());
-        var core = new MemberCore(settings, membership.self(), membership.situation().standing(), found(log), nanos.getAsLong());
+        var storageState = new LocalStorageState(storage, rebuild);
+        ReplicatedLog log = storageState.log();
+        if (log != null) log.setCommitRule(new CommitRule.WhenReplicated());
+        var core = new MemberCore(settings, membership.self(), membership.state().persistent(), recoverLogState(log), nanos.getAsLong());
         var loop = new MemberLoop(nanos);
-        var member = new RunningMember(core, loop, membership, own, peers, metadata, nanos);
+        var member = new RunningMember(core, loop, membership, storageState, peers, metadata, nanos);
         loop.start(member);
-        GivenUp bad = own.found();
-        if (bad != null) loop.event(new Event.CopyDamaged(bad.state(), bad.reason()));
-        var begun = new Running(loop, member);
-        running = begun;
-        return begun;
+        RebuildMarker marker = storageState.startupMarker();
+        if (marker != null) loop.enqueue(new Event.CorruptionDetected(marker.state(), marker.reason()));
+        var started = new Running(loop, member);
+        running = started;
+        return started;
     }
 
     /** Reads the log state for the core. Write ids and results are omitted, because the engine detects a duplicate when it applies the entry. */
-    private static MemberLog.Found found(@Nullable ReplicatedLog log) {
-        if (log == null) return MemberLog.Found.NOTHING;
+    private static MemberLog.Recovered recoverLogState(@Nullable ReplicatedLog log) {
+        if (log == null) return MemberLog.Recovered.EMPTY;
         log.sync(log.lastLsn()).join();
-        return new MemberLog.Found(log.firstLsn(), new EpochHistory(log.epochs()), log.appliedLsn(), Map.of(), Map.of());
+        return new MemberLog.Recovered(log.firstLsn(), new EpochHistory(log.epochs()), log.appliedLsn(), Map.of(), Map.of());
     }
 
     /**
@@ -156,21 +156,21 @@ public final class MemberDriver implements AutoCloseable {
      * @param uri the address at which the caller knows this node
      * @throws LynseException Unavailable if the member does not respond by the deadline
      */
-    public Seen see(@Nullable GroupView view, String uri, Deadline deadline) {
-        if (view != null) leaving.probed();
-        Running now = running;
-        if (now == null) {
-            if (view == null) return new Seen(Optional.empty(), newcomer.report(), Map.of());
-            Optional<String> refusal = prepareToJoin(view, uri);
-            if (refusal.isPresent()) return new Seen(refusal, newcomer.report(), Map.of());
-            now = begin();
+    public ProbeResult probe(@Nullable GroupView view, String uri, Deadline deadline) {
+        if (view != null) shutdown.onProbe();
+        Running current = running;
+        if (current == null) {
+            if (view == null) return new ProbeResult(Optional.empty(), unassigned.report(), Map.of());
+            Optional<String> rejection = prepareToJoin(view, uri);
+            if (rejection.isPresent()) return new ProbeResult(rejection, unassigned.report(), Map.of());
+            current = begin();
         }
-        RunningMember member = now.member();
-        return await(now.loop().ask(() -> new Seen(view == null ? Optional.empty() : member.see(view, uri), member.report(), member.unreached())), deadline);
+        RunningMember member = current.member();
+        return await(current.loop().submit(() -> new ProbeResult(view == null ? Optional.empty() : member.onView(view, uri), member.report(), member.unreached())), deadline);
     }
 
     private synchronized Optional<String> prepareToJoin(GroupView view, String uri) {
-        return running != null ? Optional.empty() : newcomer.prepareToJoin(view, uri);
+        return running != null ? Optional.empty() : unassigned.prepareToJoin(view, uri);
     }
 
     /**
@@ -178,8 +178,8 @@ public final class MemberDriver implements AutoCloseable {
      *
      * @throws LynseException StaleEpoch or NotPrimary
      */
-    public void requireLeading(Fence fence) {
-        if (MembershipPolicy.onFence(membership.situation(), fence, Purpose.WRITE) instanceof FenceDecision.Refuse(LynseError error)) {
+    public void requirePrimary(Fence fence) {
+        if (MembershipPolicy.onFence(membership.state(), fence, Purpose.WRITE) instanceof FenceDecision.Reject(LynseError error)) {
             throw new LynseException(error);
         }
     }
@@ -191,24 +191,24 @@ public final class MemberDriver implements AutoCloseable {
      * @param deadline the caller's deadline
      * @return a future that completes on the apply thread when the entry is committed and applied. A retry with the same write id gets the original result. The future fails with a LynseException: OutcomeUnknown means that the entry was appended and may still commit, and any other error means that it was not appended.
      */
-    public CompletableFuture<Applied> write(Fence fence, ParsedEntry entry, RequestMemory memory, Deadline deadline) {
-        requireLeading(fence);
-        Running now = running;
-        if (now == null) throw new LynseException(new LynseError.NotPrimary(fence.group(), "this node has not adopted a view of any shard group"));
-        takeRequest();
-        OwnWrite write;
+    public CompletableFuture<ApplyResult> write(Fence fence, ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        requirePrimary(fence);
+        Running current = running;
+        if (current == null) throw new LynseException(new LynseError.NotPrimary(fence.group(), "this node has not adopted a view of any shard group"));
+        acquireRequestPermit();
+        PendingWrite write;
         try {
-            write = new OwnWrite(storage.log(), entry, memory);
+            write = new PendingWrite(storage.log(), entry, memory);
         } catch (RuntimeException refused) {
-            requests.release();
+            requestPermits.release();
             throw refused;
         }
         io.lynse.storage.entry.WriteId id = entry.decoded().writeId();
-        WriteId known = id.equals(io.lynse.storage.entry.WriteId.NONE) ? null : new WriteId(id.high(), id.low());
+        RequestKey writeId = id.equals(io.lynse.storage.entry.WriteId.NONE) ? null : new RequestKey(id.high(), id.low());
         int frames = Math.max(1, (entry.payload().remaining() + MessageWire.FRAME_BYTES_MAX - 1) / MessageWire.FRAME_BYTES_MAX);
-        long until = nanos.getAsLong() + deadline.remainingNanos();
-        now.loop().later(() -> now.member().write(fence, write, known, frames, until));
-        return write.result().whenComplete((done, failed) -> requests.release());
+        long deadlineNanos = nanos.getAsLong() + deadline.remainingNanos();
+        current.loop().execute(() -> current.member().write(fence, write, writeId, frames, deadlineNanos));
+        return write.result().whenComplete((done, failed) -> requestPermits.release());
     }
 
     /**
@@ -219,36 +219,36 @@ public final class MemberDriver implements AutoCloseable {
     public void read(Fence fence, Consistency consistency, Deadline deadline) {
         String lost = storage.quarantineReason();
         if (lost != null) throw new LynseException(new LynseError.Unavailable(lost, RETRY_AFTER));
-        Running now = running;
-        if (now == null) {
+        Running current = running;
+        if (current == null) {
             throw new LynseException(new LynseError.NotPrimary(fence.group(), "this node has not adopted a view of any shard group"));
         }
-        if (consistency != Consistency.STRONG && fence.equals(now.member().serves())) return;
-        if (consistency == Consistency.DEFAULT && mayReadUnpromoted(fence)) return;
-        takeRequest();
+        if (consistency != Consistency.STRONG && fence.equals(current.member().readableFence())) return;
+        if (consistency == Consistency.DEFAULT && canReadBeforePromotion(fence)) return;
+        acquireRequestPermit();
         try {
-            var answer = new CompletableFuture<Answer>();
+            var result = new CompletableFuture<RequestResult>();
             // A strong read waits longer, because a dead replica must first be removed from the in-sync set.
-            Deadline wait = consistency == Consistency.STRONG ? deadline : deadline.atMost(CONFIRM_MAX);
-            long until = nanos.getAsLong() + wait.remainingNanos();
-            now.loop().later(() -> now.member().read(fence, consistency, until, answer::complete, reason -> answer.complete(new Answer.Unknown(reason))));
+            Deadline wait = consistency == Consistency.STRONG ? deadline : deadline.atMost(READ_CONFIRMATION_TIMEOUT);
+            long deadlineNanos = nanos.getAsLong() + wait.remainingNanos();
+            current.loop().execute(() -> current.member().read(fence, consistency, deadlineNanos, result::complete, reason -> result.complete(new RequestResult.Unknown(reason))));
             // The core replies by its own deadline. This timeout covers a hung member, so that the caller can try another one.
-            switch (await(answer, consistency == Consistency.STRONG ? deadline : deadline.atMost(CONFIRM_MAX.multipliedBy(2)))) {
-                case Answer.Readable _ -> {}
-                case Answer.Refused(LynseError error) -> throw new LynseException(error);
-                case Answer.Unknown(String reason) -> throw new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
-                case Answer.Written _ -> throw new IllegalStateException("Unexpected write result for a read request");
+            switch (await(result, consistency == Consistency.STRONG ? deadline : deadline.atMost(READ_CONFIRMATION_TIMEOUT.multipliedBy(2)))) {
+                case RequestResult.Readable _ -> {}
+                case RequestResult.Rejected(LynseError error) -> throw new LynseException(error);
+                case RequestResult.Unknown(String reason) -> throw new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
+                case RequestResult.Written _ -> throw new IllegalStateException("Unexpected write result for a read request");
             }
         } finally {
-            requests.release();
+            requestPermits.release();
         }
     }
 
     /** Returns whether a restarted primary can serve a read before it is promoted again. Without replicas, no other member could have accepted a write in the meantime. */
-    private boolean mayReadUnpromoted(Fence fence) {
-        Standing.Place place = membership.situation().standing().place();
+    private boolean canReadBeforePromotion(Fence fence) {
+        PersistentState.Assignment place = membership.state().persistent().assignment();
         return place != null && place.view().replicas().isEmpty() && storage.quarantineReason() == null
-                && MembershipPolicy.onFence(membership.situation(), fence, Purpose.READ) instanceof FenceDecision.Serve
+                && MembershipPolicy.onFence(membership.state(), fence, Purpose.READ) instanceof FenceDecision.Serve
                 && storage.appliedLsn().equals(storage.lastLsn());
     }
 
@@ -260,12 +260,12 @@ public final class MemberDriver implements AutoCloseable {
      * @throws LynseException StaleEpoch or NotPrimary
      */
     public boolean handOver(Fence fence, boolean begin, Deadline deadline) {
-        requireLeading(fence);
-        Running now = running;
-        if (now == null || !await(now.loop().ask(() -> now.member().handOver(fence, begin)), deadline)) {
+        requirePrimary(fence);
+        Running current = running;
+        if (current == null || !await(current.loop().submit(() -> current.member().handOver(fence, begin)), deadline)) {
             throw new LynseException(new LynseError.NotPrimary(fence.group(), "the node is no longer the primary"));
         }
-        return begin && Leaving.until(() -> await(now.loop().ask(now.member()::report), deadline).handedOver(), deadline);
+        return begin && ShutdownHandover.awaitCondition(() -> await(current.loop().submit(current.member()::report), deadline).handedOver(), deadline);
     }
 
     /**
@@ -273,27 +273,27 @@ public final class MemberDriver implements AutoCloseable {
      *
      * @throws LynseException Conflict if this node is the primary, or does not follow the group in that epoch yet
      */
-    public void giveUpCopy(Fence fence, Deadline deadline) {
-        Running now = running;
-        if (now == null || !await(now.loop().ask(() -> now.member().giveUpCopy(fence)), deadline)) {
+    public void markForRebuild(Fence fence, Deadline deadline) {
+        Running current = running;
+        if (current == null || !await(current.loop().submit(() -> current.member().markForRebuild(fence)), deadline)) {
             throw new LynseException(new LynseError.Conflict("this node is not a replica of shard group " + fence.group() + " in epoch " + fence.epoch()));
         }
     }
 
     /** Returns the fatal error that stopped replication, or null if there is none. Only a restart of the process clears it. */
     public @Nullable String failure() {
-        Running now = running;
-        return now == null ? null : now.member().failure();
+        Running current = running;
+        return current == null ? null : current.member().failure();
     }
 
     /** Returns whether this node is shutting down. */
     public boolean isDraining() {
-        return leaving.begun();
+        return shutdown.begun();
     }
 
     /** Returns whether coordinators have stopped probing this node, so that a shutdown should not wait for the cluster. */
     public boolean isAbandoned() {
-        return leaving.isAbandoned();
+        return shutdown.isAbandoned();
     }
 
     /**
@@ -302,8 +302,8 @@ public final class MemberDriver implements AutoCloseable {
      * @throws LynseException Unavailable if the member is hung
      */
     public void awaitReplica(Deadline deadline) {
-        Running now = running;
-        if (now != null) Leaving.until(() -> leaving.isAbandoned() || !await(now.loop().ask(now.member()::leadsAlone), Deadline.after(LOOK_MAX)), deadline);
+        Running current = running;
+        if (current != null) ShutdownHandover.awaitCondition(() -> shutdown.isAbandoned() || !await(current.loop().submit(current.member()::isPrimaryWithoutInSyncReplicas), Deadline.after(STATUS_TIMEOUT)), deadline);
     }
 
     /**
@@ -311,68 +311,68 @@ public final class MemberDriver implements AutoCloseable {
      *
      * @throws LynseException Unavailable if the member is hung
      */
-    public void drain(Duration longest) {
-        Running now = running;
-        if (now == null) return;
-        Deadline deadline = Deadline.after(longest);
-        leaving.begin(() -> await(now.loop().ask(now.member()::leadsOthers), deadline), longest);
+    public void drain(Duration maxWait) {
+        Running current = running;
+        if (current == null) return;
+        Deadline deadline = Deadline.after(maxWait);
+        shutdown.begin(() -> await(current.loop().submit(current.member()::hasInSyncReplicas), deadline), maxWait);
     }
 
     /** Returns whether this node is a primary with in-sync replicas. Also returns true if the member does not respond within a second, because a shutdown cannot wait longer. */
-    public boolean leadsOthers() {
-        Running now = running;
-        if (now == null) return false;
+    public boolean hasInSyncReplicas() {
+        Running current = running;
+        if (current == null) return false;
         try {
-            return await(now.loop().ask(now.member()::leadsOthers), Deadline.after(Duration.ofSeconds(1)));
-        } catch (LynseException hangs) {
+            return await(current.loop().submit(current.member()::hasInSyncReplicas), Deadline.after(Duration.ofSeconds(1)));
+        } catch (LynseException unresponsive) {
             return true;
         }
     }
 
     /** Returns whether this node is a member of the given cluster and group. */
     public boolean belongsTo(String clusterId, ShardGroupId group) {
-        Standing.Place place = membership.situation().standing().place();
+        PersistentState.Assignment place = membership.state().persistent().assignment();
         return running != null && place != null && place.view().clusterId().equals(clusterId) && place.view().group().equals(group);
     }
 
     /**
      * Handles a message from another member.
      *
-     * @param taken run when the message has been processed and no longer needs memory, so that the next one can be received
+     * @param onProcessed run when the message has been processed and no longer needs memory, so that the next one can be received
      * @throws IllegalArgumentException if the message is malformed
      */
-    public void received(MemberImage from, MemberMessage message, Runnable taken) {
-        Running now = running;
-        if (now == null) return;
-        ReplicationMessage read = MessageWire.message(message);
-        now.loop().later(() -> {
+    public void onMessage(MemberImage from, MemberMessage message, Runnable onProcessed) {
+        Running current = running;
+        if (current == null) return;
+        ReplicationMessage decoded = MessageWire.message(message);
+        current.loop().execute(() -> {
             try {
-                now.member().received(from, read);
+                current.member().onMessage(from, decoded);
             } finally {
-                taken.run();
+                onProcessed.run();
             }
         });
     }
 
     /** Returns the progress of this node's rebuild. */
-    public CatchUpProgress catchUp() {
-        return refill.progress();
+    public CatchUpProgress rebuildProgress() {
+        return rebuild.progress();
     }
 
-    private void takeRequest() {
-        if (!requests.tryAcquire()) throw new LynseException(new LynseError.Overloaded("too many requests are waiting for this member", RETRY_AFTER));
+    private void acquireRequestPermit() {
+        if (!requestPermits.tryAcquire()) throw new LynseException(new LynseError.Overloaded("too many requests are waiting for this member", RETRY_AFTER));
     }
 
-    private static <T> T await(CompletableFuture<T> answer, Deadline deadline) {
+    private static <T> T await(CompletableFuture<T> future, Deadline deadline) {
         try {
-            return answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+            return future.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
             throw new LynseException(new LynseError.Unavailable("this member did not respond in time", RETRY_AFTER), late);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw stopping();
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof LynseException told) throw told;
+            if (failed.getCause() instanceof LynseException cause) throw cause;
             throw new IllegalStateException(failed.getCause());
         }
     }
@@ -384,12 +384,12 @@ public final class MemberDriver implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        Running now = running;
-        if (now != null) {
+        Running current = running;
+        if (current != null) {
             storage.stopWaitingForDiskSpace(); // the member may be waiting for free disk space
-            now.loop().close();
-            now.member().close();
+            current.loop().close();
+            current.member().close();
         }
-        refill.close();
+        rebuild.close();
     }
 }

@@ -17,15 +17,15 @@ final class MemberLoop implements AutoCloseable {
 
     /** The handler that runs on the loop thread. */
     interface Member {
-        void on(Event event);
+        void on(Event enqueue);
 
         /** Called when a task has thrown. The member's state can no longer be trusted. */
-        void failed(Throwable cause);
+        void onFailure(Throwable cause);
     }
 
     private static final Logger log = LoggerFactory.getLogger(MemberLoop.class);
     private static final long TICK_NANOS = Duration.ofMillis(50).toNanos();
-    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
     private final LongSupplier nanos;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
@@ -42,60 +42,60 @@ final class MemberLoop implements AutoCloseable {
         this.nanos = nanos;
     }
 
-    void start(Member owned) {
-        member = owned;
+    void start(Member handler) {
+        member = handler;
         thread.start();
     }
 
     /** Queues a task for the loop thread. The task never runs if the loop has stopped. */
-    void later(Runnable work) {
-        queue.add(work);
+    void execute(Runnable task) {
+        queue.add(task);
     }
 
-    void event(Event event) {
-        later(() -> now(event));
+    void enqueue(Event enqueue) {
+        execute(() -> dispatch(enqueue));
     }
 
     /** Processes an event immediately. Must be called on the loop thread. */
-    void now(Event event) {
-        member().on(event);
+    void dispatch(Event enqueue) {
+        member().on(enqueue);
     }
 
     /** Queues a task and returns its result. The future fails if the task throws, and never completes if the loop stops first. */
-    <T> CompletableFuture<T> ask(Supplier<T> work) {
-        var answer = new CompletableFuture<T>();
-        later(() -> {
+    <T> CompletableFuture<T> submit(Supplier<T> task) {
+        var result = new CompletableFuture<T>();
+        execute(() -> {
             try {
-                answer.complete(work.get());
+                result.complete(task.get());
             } catch (Throwable failed) {
-                answer.completeExceptionally(failed);
+                result.completeExceptionally(failed);
                 throw failed;
             }
         });
-        return answer;
+        return result;
     }
 
     /** Sleeps briefly before a retry, and returns whether the loop is still running. Must be called on the loop thread. */
-    boolean pause() {
-        LockSupport.parkNanos(PAUSE_NANOS);
+    boolean backOff() {
+        LockSupport.parkNanos(BACKOFF_NANOS);
         return !stopping;
     }
 
     private Member member() {
-        Member owned = member;
-        if (owned == null) throw new IllegalStateException("The member loop is not started");
-        return owned;
+        Member handler = member;
+        if (handler == null) throw new IllegalStateException("The member loop is not started");
+        return handler;
     }
 
     private void run() {
         long tickAt = nanos.getAsLong();
         while (!stopping) {
-            Runnable work = next(tickAt - nanos.getAsLong());
+            Runnable task = next(tickAt - nanos.getAsLong());
             // Run all queued tasks before the tick, so that a delay of this thread cannot time out a message that arrived in time.
-            for (int left = queue.size(); work != null; work = left-- > 0 ? queue.poll() : null) carryOut(work);
+            for (int left = queue.size(); task != null; task = left-- > 0 ? queue.poll() : null) runTask(task);
             long now = nanos.getAsLong();
             if (now - tickAt < 0) continue;
-            carryOut(() -> member().on(new Event.Tick()));
+            runTask(() -> member().on(new Event.Tick()));
             tickAt = now + TICK_NANOS;
         }
     }
@@ -103,18 +103,18 @@ final class MemberLoop implements AutoCloseable {
     private @Nullable Runnable next(long waitNanos) {
         try {
             return queue.poll(Math.max(0, waitNanos), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException stray) {
+        } catch (InterruptedException ignored) {
             return null; // interrupts are not used to stop this thread
         }
     }
 
-    private void carryOut(Runnable work) {
+    private void runTask(Runnable task) {
         if (stopping) return;
         try {
-            work.run();
+            task.run();
         } catch (Throwable failed) { // any failure is fatal, because a skipped effect could violate the protocol's guarantees
             log.atError().setCause(failed).log("replication stopped after a fatal error; restart the node");
-            member().failed(failed);
+            member().onFailure(failed);
         }
     }
 

@@ -13,22 +13,22 @@ import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationMessage.Accept;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
-import io.lynse.shard.replication.ReplicationMessage.AskToRead;
+import io.lynse.shard.replication.ReplicationMessage.ReadRequest;
 import io.lynse.shard.replication.ReplicationMessage.Commit;
 import io.lynse.shard.replication.ReplicationMessage.Compare;
 import io.lynse.shard.replication.ReplicationMessage.Compared;
 import io.lynse.shard.replication.ReplicationMessage.Confirmed;
-import io.lynse.shard.replication.ReplicationMessage.Damaged;
+import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Fenced;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.ReplicationMessage.Gap;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
-import io.lynse.shard.replication.ReplicationMessage.MayRead;
+import io.lynse.shard.replication.ReplicationMessage.ReadGrant;
 import io.lynse.shard.replication.ReplicationMessage.Outvoted;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import io.lynse.shard.replication.ReplicationMessage.StillPrimary;
-import io.lynse.shard.replication.ReplicationMessage.TakeFiles;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.ReplicationMessage.ConfirmEpoch;
+import io.lynse.shard.replication.ReplicationMessage.SnapshotRequired;
+import io.lynse.shard.replication.RequestKey;
 import io.lynse.storage.log.EpochEnd;
 import io.lynse.wire.v1.MemberMessage;
 import io.lynse.wire.v1.MemberMessage.EntryFrame;
@@ -48,7 +48,7 @@ final class MessageWire {
     /**
      * Encodes a message.
      *
-     * @throws IllegalArgumentException if a frame's payload is not an {@link EntryPart}, or a checksum is not an {@link SumBytes}
+     * @throws IllegalArgumentException if a frame's payload is not an {@link EntryPart}, or a checksum is not an {@link EncodedChecksum}
      */
     static MemberMessage message(ReplicationMessage message) {
         var out = MemberMessage.newBuilder()
@@ -67,24 +67,24 @@ final class MessageWire {
             case Accept(_, long stream, var keep, var inherited) -> out.setStream(stream)
                     .setAccept(MemberMessage.Accept.newBuilder().setKeep(keep.value()).setInherited(inherited.value()))
                     .build();
-            case TakeFiles(_, long stream) -> out.setStream(stream).setTakeFiles(MemberMessage.TakeFiles.getDefaultInstance()).build();
+            case SnapshotRequired(_, long stream) -> out.setStream(stream).setTakeFiles(MemberMessage.TakeFiles.getDefaultInstance()).build();
             case Frame frame -> out.setStream(frame.stream()).setFrame(frame(frame)).build();
             case Gap(_, long stream, var next) -> out.setStream(stream).setGap(MemberMessage.Gap.newBuilder().setNext(next.value())).build();
             case Commit(_, long stream, var committed) ->
                 out.setStream(stream).setCommit(MemberMessage.CommitMark.newBuilder().setCommitted(committed.value())).build();
             case Ack(_, long stream, var durable, var next, int frames) ->
                 out.setStream(stream).setAck(MemberMessage.Ack.newBuilder().setDurable(durable.value()).setNext(next.value()).setFrames(frames)).build();
-            case Damaged(_, long stream) -> out.setStream(stream).setDamaged(MemberMessage.DamagedCopy.getDefaultInstance()).build();
-            case Compare(_, long stream, var lsn, var sum) ->
-                out.setStream(stream).setCompare(MemberMessage.Compare.newBuilder().setLsn(lsn.value()).setSum(sum(sum))).build();
-            case Compared(_, long stream, var lsn, var sum, boolean sound) ->
-                out.setStream(stream).setCompared(MemberMessage.Compared.newBuilder().setLsn(lsn.value()).setSum(sum(sum)).setSound(sound)).build();
+            case Corrupt(_, long stream) -> out.setStream(stream).setDamaged(MemberMessage.DamagedCopy.getDefaultInstance()).build();
+            case Compare(_, long stream, var lsn, var checksum) ->
+                out.setStream(stream).setCompare(MemberMessage.Compare.newBuilder().setLsn(lsn.value()).setSum(checksum(checksum))).build();
+            case Compared(_, long stream, var lsn, var checksum, boolean verified) ->
+                out.setStream(stream).setCompared(MemberMessage.Compared.newBuilder().setLsn(lsn.value()).setSum(checksum(checksum)).setSound(verified)).build();
             case Outvoted(_, long stream, var lsn) -> out.setStream(stream).setOutvoted(MemberMessage.Outvoted.newBuilder().setLsn(lsn.value())).build();
             case Fenced _ -> out.setFenced(MemberMessage.Fenced.getDefaultInstance()).build();
-            case AskToRead(_, long stream, long round) -> out.setStream(stream).setAskToRead(MemberMessage.AskToRead.newBuilder().setRound(round)).build();
-            case MayRead(_, long stream, long round, var committed) ->
+            case ReadRequest(_, long stream, long round) -> out.setStream(stream).setAskToRead(MemberMessage.AskToRead.newBuilder().setRound(round)).build();
+            case ReadGrant(_, long stream, long round, var committed) ->
                 out.setStream(stream).setMayRead(MemberMessage.MayRead.newBuilder().setRound(round).setCommitted(committed.value())).build();
-            case StillPrimary(_, long stream, long round) ->
+            case ConfirmEpoch(_, long stream, long round) ->
                 out.setStream(stream).setStillPrimary(MemberMessage.StillPrimary.newBuilder().setRound(round)).build();
             case Confirmed(_, long stream, long round) -> out.setStream(stream).setConfirmed(MemberMessage.Confirmed.newBuilder().setRound(round)).build();
         };
@@ -103,20 +103,20 @@ final class MessageWire {
             case HELLO -> new Hello(fence, stream, member(message.getHello().getToUri(), message.getHello().getToNodeId()));
             case REPORT -> new Report(fence, stream, history(message.getReport()), new Lsn(message.getReport().getApplied()));
             case ACCEPT -> new Accept(fence, stream, new Lsn(message.getAccept().getKeep()), new Lsn(message.getAccept().getInherited()));
-            case TAKE_FILES -> new TakeFiles(fence, stream);
+            case TAKE_FILES -> new SnapshotRequired(fence, stream);
             case FRAME -> frame(fence, stream, message.getFrame());
             case GAP -> new Gap(fence, stream, new Lsn(message.getGap().getNext()));
             case COMMIT -> new Commit(fence, stream, new Lsn(message.getCommit().getCommitted()));
-            case ACK -> new Ack(fence, stream, new Lsn(message.getAck().getDurable()), new Lsn(message.getAck().getNext()), count(message.getAck().getFrames()));
-            case DAMAGED -> new Damaged(fence, stream);
-            case COMPARE -> new Compare(fence, stream, new Lsn(message.getCompare().getLsn()), new SumBytes(message.getCompare().getSum()));
+            case ACK -> new Ack(fence, stream, new Lsn(message.getAck().getDurable()), new Lsn(message.getAck().getNext()), nonNegative(message.getAck().getFrames()));
+            case DAMAGED -> new Corrupt(fence, stream);
+            case COMPARE -> new Compare(fence, stream, new Lsn(message.getCompare().getLsn()), new EncodedChecksum(message.getCompare().getSum()));
             case COMPARED -> new Compared(
-                    fence, stream, new Lsn(message.getCompared().getLsn()), new SumBytes(message.getCompared().getSum()), message.getCompared().getSound());
+                    fence, stream, new Lsn(message.getCompared().getLsn()), new EncodedChecksum(message.getCompared().getSum()), message.getCompared().getSound());
             case OUTVOTED -> new Outvoted(fence, stream, new Lsn(message.getOutvoted().getLsn()));
             case FENCED -> new Fenced(fence);
-            case ASK_TO_READ -> new AskToRead(fence, stream, message.getAskToRead().getRound());
-            case MAY_READ -> new MayRead(fence, stream, message.getMayRead().getRound(), new Lsn(message.getMayRead().getCommitted()));
-            case STILL_PRIMARY -> new StillPrimary(fence, stream, message.getStillPrimary().getRound());
+            case ASK_TO_READ -> new ReadRequest(fence, stream, message.getAskToRead().getRound());
+            case MAY_READ -> new ReadGrant(fence, stream, message.getMayRead().getRound(), new Lsn(message.getMayRead().getCommitted()));
+            case STILL_PRIMARY -> new ConfirmEpoch(fence, stream, message.getStillPrimary().getRound());
             case CONFIRMED -> new Confirmed(fence, stream, message.getConfirmed().getRound());
             case INTRODUCTION -> throw new IllegalArgumentException("An introduction is allowed only as the first message");
             case WHAT_NOT_SET -> throw new IllegalArgumentException("Unknown message type; the sender may run a newer version");
@@ -146,7 +146,7 @@ final class MessageWire {
                 .setLast(frame.last())
                 .setCommitted(frame.committed().value())
                 .setData(UnsafeByteOperations.unsafeWrap(bytes));
-        WriteId id = frame.writeId();
+        RequestKey id = frame.writeId();
         if (id != null) out.setWriteId(ByteString.copyFrom(ByteBuffer.allocate(WRITE_ID_BYTES).putLong(id.high()).putLong(id.low()).flip()));
         return out.build();
     }
@@ -157,28 +157,28 @@ final class MessageWire {
         if (frame.getEntryBytes() < 0) throw new IllegalArgumentException("The frame has a negative entry size");
         var part = new EntryPart(frame.getEntryType(), frame.getEntryVersion(), frame.getEntryBytes(), frame.getData().asReadOnlyByteBuffer());
         return new Frame(
-                fence, stream, new Lsn(frame.getLsn()), new Epoch(frame.getEntryEpoch()), count(frame.getIndex()), frame.getLast(),
+                fence, stream, new Lsn(frame.getLsn()), new Epoch(frame.getEntryEpoch()), nonNegative(frame.getIndex()), frame.getLast(),
                 writeId(frame.getWriteId()), part, new Lsn(frame.getCommitted()));
     }
 
-    private static @Nullable WriteId writeId(ByteString bytes) {
+    private static @Nullable RequestKey writeId(ByteString bytes) {
         if (bytes.isEmpty()) return null;
         if (bytes.size() != WRITE_ID_BYTES) throw new IllegalArgumentException("A write id must have 16 bytes, but has " + bytes.size());
         ByteBuffer in = bytes.asReadOnlyByteBuffer();
-        return new WriteId(in.getLong(), in.getLong());
+        return new RequestKey(in.getLong(), in.getLong());
     }
 
     private static EpochHistory history(MemberMessage.Report report) {
         return new EpochHistory(report.getHistoryList().stream().map(end -> new EpochEnd(new Epoch(end.getEpoch()), new Lsn(end.getLastLsn()))).toList());
     }
 
-    private static int count(int number) {
+    private static int nonNegative(int number) {
         if (number < 0) throw new IllegalArgumentException("A frame count or index must not be negative: " + number);
         return number;
     }
 
-    private static ByteString sum(Checksum sum) {
-        if (sum instanceof SumBytes(ByteString bytes)) return bytes;
+    private static ByteString checksum(Checksum checksum) {
+        if (checksum instanceof EncodedChecksum(ByteString bytes)) return bytes;
         throw new IllegalArgumentException("The checksum is not an EncodedChecksum");
     }
 }

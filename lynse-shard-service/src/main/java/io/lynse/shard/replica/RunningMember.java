@@ -3,16 +3,16 @@ package io.lynse.shard.replica;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.Role;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.membership.Situation;
-import io.lynse.shard.membership.Standing;
-import io.lynse.shard.replication.Answer;
+import io.lynse.shard.membership.RuntimeState;
+import io.lynse.shard.membership.PersistentState;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.Event;
@@ -22,12 +22,12 @@ import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import io.lynse.storage.apply.ReplicatedLog;
-import io.lynse.storage.directory.GivenUp;
+import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.LogReader;
-import io.lynse.storage.snapshot.CopyContents;
+import io.lynse.storage.snapshot.SnapshotContents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,53 +40,53 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Runs the protocol core and executes its effects, in order, on the log, the disk, the network and the metadata. Methods run on the {@link MemberLoop} thread unless they say otherwise. */
-final class RunningMember implements MemberLoop.Member, Outgoing.Node {
+final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final Duration HEARD = Duration.ofSeconds(1); // a few heartbeat intervals
-    private static final int TICKS_PER_LOOK = 20; // the collections are checked once in this many ticks
+    private static final Duration PRIMARY_CONTACT_TIMEOUT = Duration.ofSeconds(1); // a few heartbeat intervals
+    private static final int TICKS_PER_COLLECTION_CHECK = 20; // the collections are checked once in this many ticks
 
     private static final Logger log = LoggerFactory.getLogger(RunningMember.class);
 
     private final MemberCore core;
     private final MemberLoop loop;
     private final NodeMembership membership;
-    private final OwnState own;
+    private final LocalStorageState storageState;
     private final LongSupplier nanos;
-    private final Requests requests = new Requests();
-    private final Outgoings outgoings;
-    private final MetadataAsks asks;
+    private final PendingRequests requests = new PendingRequests();
+    private final PeerSenders senders;
+    private final MetadataRequests metadataRequests;
 
-    private final LiveCopy copy;
+    private final CurrentStorage storage;
     private int ticks;
     private volatile @Nullable String failure; // null while replication is running
-    private volatile @Nullable Fence serves;
+    private volatile @Nullable Fence readableFence;
 
-    RunningMember(MemberCore core, MemberLoop loop, NodeMembership membership, OwnState own, Peers peers, GroupMetadata metadata, LongSupplier nanos) {
+    RunningMember(MemberCore core, MemberLoop loop, NodeMembership membership, LocalStorageState storageState, ReplicationPeers peers, GroupMetadata metadata, LongSupplier nanos) {
         this.core = core;
         this.loop = loop;
         this.membership = membership;
-        this.own = own;
+        this.storageState = storageState;
         this.nanos = nanos;
-        this.outgoings = new Outgoings(to -> new Outgoing(to, peers, introduction(), this, nanos));
-        this.asks = new MetadataAsks(metadata, loop::later, this::on);
-        this.copy = new LiveCopy(loop, own.log());
+        this.senders = new PeerSenders(to -> new PeerSender(to, peers, introduction(), this, nanos));
+        this.metadataRequests = new MetadataRequests(metadata, loop::execute, this::on);
+        this.storage = new CurrentStorage(loop, storageState.log());
     }
 
     /** Returns the fence with which a default read is served immediately, or null if there is none. This method is thread-safe. */
-    @Nullable Fence serves() {
-        return serves;
+    @Nullable Fence readableFence() {
+        return readableFence;
     }
 
     /** Processes a view, and returns why it was rejected, or empty if it was not. */
-    Optional<String> see(GroupView view, String uri) {
-        Optional<String> refusal = Optional.ofNullable(core.refuses(view, uri));
-        if (refusal.isEmpty()) asks.seen(view); // a rejected view may name the owners of another cluster, which has its own group of this name
+    Optional<String> onView(GroupView view, String uri) {
+        Optional<String> rejection = Optional.ofNullable(core.viewRejectionReason(view, uri));
+        if (rejection.isEmpty()) metadataRequests.updateOwners(view); // a rejected view may name the owners of another cluster, which has its own group of this name
         // Without metadata owners, the primary must not add replicas to the in-sync set, because it could never remove them.
-        boolean alone = view.owners().isEmpty();
-        GroupView shown = alone ? view.withReplicas(view.replicas().stream().filter(replica -> replica.state() == ReplicaState.ACTIVE).toList()) : view;
-        on(new Event.ViewSeen(shown, uri));
-        return refusal;
+        boolean noOwners = view.owners().isEmpty();
+        GroupView effectiveView = noOwners ? view.withReplicas(view.replicas().stream().filter(replica -> replica.state() == ReplicaState.ACTIVE).toList()) : view;
+        on(new Event.ViewReceived(effectiveView, uri));
+        return rejection;
     }
 
     /** Returns the fatal error that stopped replication until a restart, or null if there is none. This method is thread-safe. */
@@ -96,191 +96,191 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
 
     /** Returns the member's status. A member with a corrupt collection reports its data as damaged, so that an intact in-sync member is promoted before any data is discarded. A replica that has lost contact with its primary still reports its data as intact, because it may have to take over and lacks only that collection. */
     MemberReport report() {
-        MemberReport said = core.report(nanos.getAsLong());
-        boolean mayHaveToTakeOver = said.role() == Role.REPLICA && said.silence().compareTo(HEARD) >= 0;
-        String damage = said.copy() != CopyState.WHOLE ? null : own.damage();
-        return damage == null ? said : said.lacking(damage, mayHaveToTakeOver ? CopyState.WHOLE : CopyState.DAMAGED);
+        MemberReport status = core.report(nanos.getAsLong());
+        boolean mayHaveToTakeOver = status.role() == Role.REPLICA && status.sincePrimaryContact().compareTo(PRIMARY_CONTACT_TIMEOUT) >= 0;
+        String corruption = status.integrity() != DataIntegrity.WHOLE ? null : storageState.corruptCollections();
+        return corruption == null ? status : status.withMissingData(corruption, mayHaveToTakeOver ? DataIntegrity.WHOLE : DataIntegrity.DAMAGED);
     }
 
     /** Returns the members that this node cannot reach, as a map from address to reason. */
     Map<String, String> unreached() {
-        return outgoings.troubles();
+        return senders.failureReasons();
     }
 
     /** Starts or cancels a switchover. Returns false, and does nothing, if this node is not the primary of the given epoch. */
     boolean handOver(Fence fence, boolean begin) {
-        if (!core.situation().leads(fence.epoch())) return false;
+        if (!core.runtimeState().isLeading(fence.epoch())) return false;
         on(new Event.HandOver(begin));
         return true;
     }
 
     /** Marks the local data for rebuild. Returns false, and does nothing, unless this node is a replica of the given group and epoch. */
-    boolean giveUpCopy(Fence fence) {
-        Situation now = core.situation();
-        Standing.Place place = now.standing().place();
-        boolean follows = place != null && place.view().group().equals(fence.group()) && now.standing().seen().equals(fence.epoch()) && now.leading().equals(Epoch.NONE);
-        if (follows) on(new Event.CopyDamaged(CopyState.DAMAGED, "an operator requested a rebuild"));
+    boolean markForRebuild(Fence fence) {
+        RuntimeState current = core.runtimeState();
+        PersistentState.Assignment assignment = current.persistent().assignment();
+        boolean follows = assignment != null && assignment.view().group().equals(fence.group()) && current.persistent().seenEpoch().equals(fence.epoch()) && current.leadingEpoch().equals(Epoch.NONE);
+        if (follows) on(new Event.CorruptionDetected(DataIntegrity.DAMAGED, "an operator requested a rebuild"));
         return follows;
     }
 
     /** Returns whether this node is a primary with in-sync replicas, any of which could be promoted. */
-    boolean leadsOthers() {
-        MemberCore.ActiveMembers leading = core.leading();
-        return leading != null && leading.counted().size() > 1;
+    boolean hasInSyncReplicas() {
+        MemberCore.InSyncMembers leading = core.leading();
+        return leading != null && leading.members().size() > 1;
     }
 
     /** Returns whether this node is a primary whose replicas are all out of sync. */
-    boolean leadsAlone() {
-        return core.leadsAlone();
+    boolean isPrimaryWithoutInSyncReplicas() {
+        return core.isPrimaryWithoutInSyncReplicas();
     }
 
-    void write(Fence fence, OwnWrite write, @Nullable WriteId id, int frames, long deadlineNanos) {
-        if (!copy.isOf(write)) {
-            write.answered(new Answer.Refused(new LynseError.Unavailable("this node's data was just replaced by a snapshot from another member", RETRY_AFTER)));
+    void write(Fence fence, PendingWrite write, @Nullable RequestKey id, int frames, long deadlineNanos) {
+        if (!storage.owns(write)) {
+            write.onReply(new RequestResult.Rejected(new LynseError.Unavailable("this node's data was just replaced by a snapshot from another member", RETRY_AFTER)));
             return;
         }
-        long request = requests.add(write::answered, write::forgotten);
+        long request = requests.add(write::onReply, write::abandon);
         on(new Event.Write(request, fence, id, write, frames, deadlineNanos));
     }
 
-    void read(Fence fence, Event.Consistency consistency, long deadlineNanos, Consumer<Answer> answer, Consumer<String> lost) {
-        on(new Event.Read(requests.add(answer, lost), fence, consistency, deadlineNanos));
+    void read(Fence fence, Event.Consistency consistency, long deadlineNanos, Consumer<RequestResult> onReply, Consumer<String> onAbandoned) {
+        on(new Event.Read(requests.add(onReply, onAbandoned), fence, consistency, deadlineNanos));
     }
 
-    void received(MemberImage from, ReplicationMessage message) {
+    void onMessage(MemberImage from, ReplicationMessage message) {
         // On a full disk, appending would block this thread. The frame is dropped instead, and the primary resends it.
-        OwnCopy now = copy.now();
-        if (message instanceof Frame && (now == null || now.log().isStalled())) return;
+        LogSession current = storage.current();
+        if (message instanceof Frame && (current == null || current.log().isStalled())) return;
         on(new Event.Received(from, message));
-        if (message instanceof Ack ack && now != null && now == copy.now() && ack.epoch().equals(core.situation().leading())) {
-            now.followers().confirmed(from, ack.durable());
+        if (message instanceof Ack ack && current != null && current == storage.current() && ack.epoch().equals(core.runtimeState().leadingEpoch())) {
+            current.followers().confirmed(from, ack.durable());
         }
     }
 
     @Override
     public void on(Event event) {
-        if (event instanceof Event.Tick) look();
-        core.on(event, nanos.getAsLong()).forEach(this::carryOut);
-        serves = failure != null ? null : core.serves();
-        OwnCopy now = copy.now();
-        if (now != null) now.followers().under(core.situation().leading());
-        own.refill().keepOnly(failure != null ? null : core.takesFiles());
+        if (event instanceof Event.Tick) poll();
+        core.on(event, nanos.getAsLong()).forEach(this::execute);
+        readableFence = failure != null ? null : core.readableFence();
+        LogSession current = storage.current();
+        if (current != null) current.followers().setEpoch(core.runtimeState().leadingEpoch());
+        storageState.rebuild().cancelUnless(failure != null ? null : core.neededSnapshot());
     }
 
     /** Polls for the conditions that produce no event. */
-    private void look() {
-        String reason = own.trouble();
-        if (reason != null && failure == null) failed(new IllegalStateException(reason));
-        if (ticks++ % TICKS_PER_LOOK == 0) lookAtCollections();
-        Lsn first = copy.trimmed();
+    private void poll() {
+        String reason = storageState.writeFailure();
+        if (reason != null && failure == null) onFailure(new IllegalStateException(reason));
+        if (ticks++ % TICKS_PER_COLLECTION_CHECK == 0) checkCollections();
+        Lsn first = storage.pollTrimmed();
         if (first != null) on(new Event.Trimmed(first));
     }
 
     /** Marks the local data for rebuild if a collection is corrupt and this node is in contact with a primary. A primary never does so, even after a restart, because no other member may be left. Its data becomes intact again if an operator drops the collection or restores its files. */
-    private void lookAtCollections() {
-        String damage = own.damage();
-        if (damage != null && core.hears(HEARD, nanos.getAsLong())) on(new Event.CopyDamaged(CopyState.DAMAGED, damage));
+    private void checkCollections() {
+        String corruption = storageState.corruptCollections();
+        if (corruption != null && core.hasPrimaryContact(PRIMARY_CONTACT_TIMEOUT, nanos.getAsLong())) on(new Event.CorruptionDetected(DataIntegrity.DAMAGED, corruption));
     }
 
     @Override
-    public void failed(Throwable cause) {
+    public void onFailure(Throwable cause) {
         if (failure != null) return;
         String reason = String.valueOf(cause.getMessage());
         failure = reason;
-        serves = null;
-        own.refill().keepOnly(null);
+        readableFence = null;
+        storageState.rebuild().cancelUnless(null);
         for (Effect effect : core.on(new Event.DiskFailed(reason), nanos.getAsLong())) {
-            if (effect instanceof Effect.Reply || effect instanceof Effect.Note || effect instanceof Effect.StopShipping) carryOut(effect);
+            if (effect instanceof Effect.Reply || effect instanceof Effect.LogMessage || effect instanceof Effect.StopShipping) execute(effect);
         }
-        requests.giveUp(reason);
+        requests.abandonAll(reason);
     }
 
-    private void carryOut(Effect effect) {
+    private void execute(Effect effect) {
         switch (effect) {
-            case Effect.Persist(Standing standing) -> persist(standing);
-            case Effect.Append(Lsn lsn, Epoch epoch, _, var payload, _) -> append(lsn, epoch, (OwnWrite) payload);
-            case Effect.Force _ -> copy.log().requestSync();
-            case Effect.AppendFrame(Frame frame) -> copy.require().open().take(frame);
-            case Effect.Truncate(Lsn from) -> copy.truncate(from);
-            case Effect.Apply(Lsn upTo) -> copy.commit(upTo);
-            case Effect.Send(var to, var message) -> outgoings.send(to, message);
+            case Effect.Persist(PersistentState persistent) -> persist(persistent);
+            case Effect.Append(Lsn lsn, Epoch epoch, _, var payload, _) -> append(lsn, epoch, (PendingWrite) payload);
+            case Effect.Fsync _ -> storage.log().requestSync();
+            case Effect.AppendFrame(Frame frame) -> storage.require().partialEntry().appendFrame(frame);
+            case Effect.Truncate(Lsn from) -> storage.truncate(from);
+            case Effect.Apply(Lsn upTo) -> storage.commit(upTo);
+            case Effect.Send(var to, var message) -> senders.send(to, message);
             case Effect.Ship(var to, var fence, long stream, Lsn from) -> {
-                copy.dropHalfEntry(); // a partial entry from an earlier primary is not part of this primary's log
-                copy.require().followers().register(to);
-                outgoings.ship(to, fence, stream, from);
+                storage.dropPartialEntry(); // a partial entry from an earlier primary is not part of this primary's log
+                storage.require().followers().register(to);
+                senders.ship(to, fence, stream, from);
             }
-            case Effect.StopShipping(var to) -> outgoings.stopShipping(to);
-            case Effect.Propose(var command) -> asks.ask(place().view().group(), command);
-            case Effect.ReadGroup _ -> asks.ask(place().view().group(), null);
-            case Effect.Reply(long request, var answer) -> requests.answer(request, answer);
-            case Effect.Note note -> note(note);
-            case Effect.FetchFiles(var from, var epoch, long stream) -> fetch(from, epoch, stream);
-            case Effect.InstallFiles(_, long stream) -> install(stream);
-            case Effect.GiveUp(var state, String reason) -> UntilRoom.run(() -> own.giveUp(new GivenUp(state, reason)), loop::pause);
+            case Effect.StopShipping(var to) -> senders.stopShipping(to);
+            case Effect.Propose(var command) -> metadataRequests.submit(assignment().view().group(), command);
+            case Effect.ReadGroup _ -> metadataRequests.submit(assignment().view().group(), null);
+            case Effect.Reply(long request, var answer) -> requests.complete(request, answer);
+            case Effect.LogMessage logMessage -> logMessage(logMessage);
+            case Effect.FetchSnapshot(var from, var epoch, long stream) -> fetch(from, epoch, stream);
+            case Effect.InstallSnapshot(_, long stream) -> install(stream);
+            case Effect.MarkForRebuild(var state, String reason) -> DiskFullRetry.run(() -> storageState.markForRebuild(new RebuildMarker(state, reason)), loop::backOff);
             case Effect.AppendChecksum(Lsn lsn, Epoch epoch) -> {
-                copy.appendSum(lsn, epoch);
-                outgoings.grown();
+                storage.appendChecksum(lsn, epoch);
+                senders.onLogAppended();
             }
-            case Effect.Verify(Lsn lsn) -> copy.verify(lsn, own.storage().requestScrub());
+            case Effect.Verify(Lsn lsn) -> storage.verify(lsn, storageState.storage().requestScrub());
         }
     }
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {
-        Fence fence = new Fence(place().view().group(), epoch);
-        Consumer<CopyContents> fetched = contents -> loop.event(new Event.FilesFetched(
-                epoch, stream, new MemberLog.Found(contents.firstLsn(), new EpochHistory(contents.epochs()), contents.applied(), Map.of(), Map.of())));
-        own.refill().fetch(from.uri(), fence, stream, fetched, cause -> loop.later(() -> failed(cause)));
+        Fence fence = new Fence(assignment().view().group(), epoch);
+        Consumer<SnapshotContents> fetched = contents -> loop.enqueue(new Event.SnapshotFetched(
+                epoch, stream, new MemberLog.Recovered(contents.firstLsn(), new EpochHistory(contents.epochs()), contents.applied(), Map.of(), Map.of())));
+        storageState.rebuild().fetch(from.uri(), fence, stream, fetched, cause -> loop.execute(() -> onFailure(cause)));
     }
 
     private void install(long stream) {
-        copy.end();
-        own.refill().install(stream);
-        ReplicatedLog now = own.log();
-        if (now == null) throw new IllegalStateException("Cannot open the engine from the installed snapshot: " + own.lost());
-        copy.become(now);
+        storage.detach();
+        storageState.rebuild().install(stream);
+        ReplicatedLog current = storageState.log();
+        if (current == null) throw new IllegalStateException("Cannot open the engine from the installed snapshot: " + storageState.lostReason());
+        storage.attach(current);
     }
 
-    private void persist(Standing standing) {
-        Situation now = core.situation();
-        UntilRoom.run(() -> membership.become(new Situation(now.self(), standing, now.leading())), loop::pause);
-        Standing.Place place = standing.place();
-        if (place == null) return;
-        List<MemberImage> members = place.view().members();
-        outgoings.keepOnly(members);
-        OwnCopy kept = copy.now();
-        if (kept != null) kept.followers().keepOnly(members);
-        if (place.isActive(now.self())) own.refill().level();
+    private void persist(PersistentState persistent) {
+        RuntimeState current = core.runtimeState();
+        DiskFullRetry.run(() -> membership.transitionTo(new RuntimeState(current.self(), persistent, current.leadingEpoch())), loop::backOff);
+        PersistentState.Assignment assignment = persistent.assignment();
+        if (assignment == null) return;
+        List<MemberImage> members = assignment.view().members();
+        senders.retainOnly(members);
+        LogSession session = storage.current();
+        if (session != null) session.followers().retainOnly(members);
+        if (assignment.isActive(current.self())) storageState.rebuild().onInSync();
     }
 
-    private void append(Lsn lsn, Epoch epoch, OwnWrite write) {
-        copy.dropHalfEntry();
+    private void append(Lsn lsn, Epoch epoch, PendingWrite write) {
+        storage.dropPartialEntry();
         write.append(lsn, epoch);
-        outgoings.grown();
+        senders.onLogAppended();
     }
 
-    private void note(Effect.Note note) {
-        var event = log.atLevel(note.urgent() ? Level.WARN : Level.INFO).addKeyValue("epoch_seen", core.situation().standing().seen());
-        (note.whom() == null ? event : event.addKeyValue("member", note.whom())).log(note.what());
+    private void logMessage(Effect.LogMessage logMessage) {
+        var event = log.atLevel(logMessage.urgent() ? Level.WARN : Level.INFO).addKeyValue("epoch_seen", core.runtimeState().persistent().seenEpoch());
+        (logMessage.member() == null ? event : event.addKeyValue("member", logMessage.member())).log(logMessage.message());
     }
 
-    private Standing.Place place() {
-        Standing.Place place = core.situation().standing().place();
-        if (place == null) throw new IllegalStateException("This node is not a member of any shard group");
-        return place;
+    private PersistentState.Assignment assignment() {
+        PersistentState.Assignment assignment = core.runtimeState().persistent().assignment();
+        if (assignment == null) throw new IllegalStateException("This node is not a member of any shard group");
+        return assignment;
     }
 
-    private Peers.Introduction introduction() {
-        Standing.Place place = place();
-        return new Peers.Introduction(place.view().clusterId(), place.view().group(), new MemberImage(place.uri(), core.situation().self()));
+    private ReplicationPeers.Introduction introduction() {
+        PersistentState.Assignment assignment = assignment();
+        return new ReplicationPeers.Introduction(assignment.view().clusterId(), assignment.view().group(), new MemberImage(assignment.uri(), core.runtimeState().self()));
     }
 
     /** Releases resources. Must be called after the loop has stopped. */
     void close() {
-        outgoings.close();
-        requests.giveUp("the node is stopping");
+        senders.close();
+        requests.abandonAll("the node is stopping");
         if (failure != null) return;
         try {
-            copy.dropHalfEntry();
+            storage.dropPartialEntry();
         } catch (LogFailedException full) {
             // The next startup finds the partial entry and drops it.
         }
@@ -290,35 +290,35 @@ final class RunningMember implements MemberLoop.Member, Outgoing.Node {
 
     @Override
     public LogReader read(Lsn from) {
-        return copy.log().read(from);
+        return storage.log().read(from);
     }
 
     @Override
     public Lsn committed() {
-        return copy.committed();
+        return storage.committed();
     }
 
     @Override
-    public void refused(MemberImage by) {
-        loop.event(new Event.ConnectionRefused(by));
+    public void onConnectionRefused(MemberImage member) {
+        loop.enqueue(new Event.ConnectionRefused(member));
     }
 
     @Override
-    public void trimmed() {
-        loop.later(this::look);
+    public void onLogTrimmed() {
+        loop.execute(this::poll);
     }
 
     @Override
-    public void damaged(Lsn at, String reason) {
-        loop.later(() -> {
-            OwnCopy now = copy.now();
-            if (now == null || !now.log().passOver(at)) {
-                failed(new IllegalStateException(reason));
+    public void onLogCorrupted(Lsn at, String reason) {
+        loop.execute(() -> {
+            LogSession current = storage.current();
+            if (current == null || !current.log().skipCorruptEntry(at)) {
+                onFailure(new IllegalStateException(reason));
                 return;
             }
             // The entries are already in this node's data files. Only lagging followers need them, and those can fetch a snapshot.
             log.atWarn().addKeyValue("lsn", at).addKeyValue("reason", reason).log("skipped corrupt log entries; followers that need them will be rebuilt from a snapshot");
-            look();
+            poll();
         });
     }
 }

@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
  * The members whose rows differ from the primary's, although all files are intact and no member is outvoted. An operator decides which replica to rebuild.
  *
  * @param lsn the LSN at which the difference was last observed
- * @param with the members that differ from the primary
- * @param where a human-readable description of the rows that differ; empty if unknown
+ * @param members the members that differ from the primary
+ * @param description a human-readable description of the rows that differ; empty if unknown
  */
-public record Divergence(Lsn lsn, Set<MemberImage> with, String where) {
+public record Divergence(Lsn lsn, Set<MemberImage> members, String description) {
 
     public Divergence {
-        with = Collections.unmodifiableSet(new LinkedHashSet<>(with));
+        members = Collections.unmodifiableSet(new LinkedHashSet<>(members));
     }
 
     @Nullable Divergence without(MemberImage member) {
-        var fewer = new LinkedHashSet<>(with);
-        fewer.remove(member);
-        return fewer.isEmpty() ? null : new Divergence(lsn, fewer, where);
+        var remaining = new LinkedHashSet<>(members);
+        remaining.remove(member);
+        return remaining.isEmpty() ? null : new Divergence(lsn, remaining, description);
     }
 }

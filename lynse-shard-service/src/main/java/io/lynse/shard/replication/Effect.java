@@ -2,36 +2,36 @@ package io.lynse.shard.replication;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import org.jspecify.annotations.Nullable;
 
-/** An action that {@link MemberCore} asks its driver to execute. The effects of one event are executed in order. {@link Persist}, {@link Truncate}, {@link InstallFiles} and {@link GiveUp} must be durable before the next effect begins. All other effects may complete asynchronously. */
+/** An action that {@link MemberCore} asks its driver to execute. The effects of one event are executed in order. {@link Persist}, {@link Truncate}, {@link InstallSnapshot} and {@link MarkForRebuild} must be durable before the next effect begins. All other effects may complete asynchronously. */
 public sealed interface Effect {
 
     /** Persists the member's state, before any reply that depends on it is sent (rule 12). */
-    record Persist(Standing standing) implements Effect {}
+    record Persist(PersistentState state) implements Effect {}
 
     /** Appends a client's write to the primary's log. */
-    record Append(Lsn lsn, Epoch epoch, @Nullable WriteId writeId, Payload payload, int frames) implements Effect {}
+    record Append(Lsn lsn, Epoch epoch, @Nullable RequestKey writeId, Payload payload, int frames) implements Effect {}
 
-    /** Appends a checksum entry to the primary's log. The entry changes no rows. Each member that applies it computes a checksum of its state and receives {@link Event.Summed}. */
+    /** Appends a checksum entry to the primary's log. The entry changes no rows. Each member that applies it computes a checksum of its state and receives {@link Event.ChecksumComputed}. */
     record AppendChecksum(Lsn lsn, Epoch epoch) implements Effect {}
 
-    /** Verifies all files and rows. {@link Event.Verified} or {@link Event.CopyDamaged} follows. If the next checksum entry requests a verification while one is still running, the running verification satisfies both requests. */
+    /** Verifies all files and rows. {@link Event.Verified} or {@link Event.CorruptionDetected} follows. If the next checksum entry requests a verification while one is still running, the running verification satisfies both requests. */
     record Verify(Lsn lsn) implements Effect {}
 
-    /** Marks the local data for rebuild. The marker survives restarts until {@link InstallFiles}. The data is kept, and the log is not trimmed. */
-    record GiveUp(CopyState state, String reason) implements Effect {}
+    /** Marks the local data for rebuild. The marker survives restarts until {@link InstallSnapshot}. The data is kept, and the log is not trimmed. */
+    record MarkForRebuild(DataIntegrity state, String reason) implements Effect {}
 
     /** Appends a frame on a follower. The last frame of an entry adds that entry to the log. */
     record AppendFrame(ReplicationMessage.Frame frame) implements Effect {}
 
-    /** Fsyncs the log. {@link Event.Forced} follows. */
-    record Force(Lsn upTo) implements Effect {}
+    /** Fsyncs the log. {@link Event.Fsynced} follows. */
+    record Fsync(Lsn upTo) implements Effect {}
 
     /** Removes this entry, even if it is incomplete, and all later entries. */
     record Truncate(Lsn from) implements Effect {}
@@ -52,28 +52,28 @@ public sealed interface Effect {
     /** Reads the group from the metadata linearizably. The same events follow as for {@link Propose}. */
     record ReadGroup() implements Effect {}
 
-    /** Fetches a snapshot from the primary, stages it, and verifies it as {@link Verify} does. {@link Event.FilesFetched} follows if the snapshot is intact. The local data is not changed. Failures are retried for as long as {@link MemberCore#takesFiles} returns this stream. During that time, the follower keeps notifying the primary that the transfer is in progress. */
-    record FetchFiles(MemberImage from, Epoch epoch, long stream) implements Effect {}
+    /** Fetches a snapshot from the primary, stages it, and verifies it as {@link Verify} does. {@link Event.SnapshotFetched} follows if the snapshot is intact. The local data is not changed. Failures are retried for as long as {@link MemberCore#neededSnapshot} returns this stream. During that time, the follower keeps notifying the primary that the transfer is in progress. */
+    record FetchSnapshot(MemberImage from, Epoch epoch, long stream) implements Effect {}
 
     /** Atomically replaces the local data with the snapshot that was fetched for this stream. */
-    record InstallFiles(Epoch epoch, long stream) implements Effect {}
+    record InstallSnapshot(Epoch epoch, long stream) implements Effect {}
 
-    record Reply(long request, Answer answer) implements Effect {}
+    record Reply(long request, RequestResult result) implements Effect {}
 
     /**
      * Logs an event for operators, such as a change of role, epoch or in-sync set, or a rejected message from an old epoch.
      *
-     * @param whom the member that the message concerns, if any
+     * @param member the member that the message concerns, if any
      * @param urgent whether an operator should investigate
      */
-    record Note(String what, @Nullable MemberImage whom, boolean urgent) implements Effect {
+    record LogMessage(String message, @Nullable MemberImage member, boolean urgent) implements Effect {
 
-        Note(String what, @Nullable MemberImage whom) {
-            this(what, whom, false);
+        LogMessage(String message, @Nullable MemberImage member) {
+            this(message, member, false);
         }
 
-        static Note urgent(String what, MemberImage whom) {
-            return new Note(what, whom, true);
+        static LogMessage urgent(String message, MemberImage member) {
+            return new LogMessage(message, member, true);
         }
     }
 }

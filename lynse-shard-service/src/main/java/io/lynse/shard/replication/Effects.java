@@ -17,7 +17,7 @@ final class Effects {
         all.add(new Effect.Send(to, message));
     }
 
-    void reply(long request, Answer answer) {
+    void reply(long request, RequestResult answer) {
         all.add(new Effect.Reply(request, answer));
     }
 

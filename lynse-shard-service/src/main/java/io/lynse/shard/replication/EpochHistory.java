@@ -34,7 +34,7 @@ public record EpochHistory(List<EpochEnd> ends) {
      *
      * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is lower than the last epoch
      */
-    EpochHistory with(Epoch epoch, Lsn lsn) {
+    EpochHistory withEntry(Epoch epoch, Lsn lsn) {
         if (!lsn.equals(last().next()) || epoch.compareTo(lastEpoch()) < 0) {
             throw new IllegalArgumentException("entry " + lsn + " of epoch " + epoch + " does not follow " + ends);
         }
@@ -45,32 +45,32 @@ public record EpochHistory(List<EpochEnd> ends) {
     }
 
     /** Returns this history without the entries after {@code keep}. */
-    EpochHistory cutTo(Lsn keep) {
+    EpochHistory truncatedTo(Lsn keep) {
         var shorter = new ArrayList<EpochEnd>();
         Lsn before = Lsn.NONE;
         for (EpochEnd end : ends) {
             if (before.compareTo(keep) >= 0) break;
-            shorter.add(new EpochEnd(end.epoch(), earlier(end.last(), keep)));
+            shorter.add(new EpochEnd(end.epoch(), min(end.last(), keep)));
             before = end.last();
         }
         return new EpochHistory(shorter);
     }
 
     /** Returns the last LSN that a follower's log shares with the primary's: the lower of the two end LSNs of their last common epoch (rule 4). Both ends are needed, because the follower may have left that epoch earlier or later than the primary. */
-    static Lsn shared(EpochHistory follower, EpochHistory primary) {
-        for (EpochEnd mine : primary.ends().reversed()) {
-            for (EpochEnd theirs : follower.ends()) {
-                if (theirs.epoch().equals(mine.epoch())) return earlier(theirs.last(), mine.last());
+    static Lsn lastSharedLsn(EpochHistory follower, EpochHistory primary) {
+        for (EpochEnd primaryEnd : primary.ends().reversed()) {
+            for (EpochEnd followerEnd : follower.ends()) {
+                if (followerEnd.epoch().equals(primaryEnd.epoch())) return min(followerEnd.last(), primaryEnd.last());
             }
         }
         return Lsn.NONE;
     }
 
-    static Lsn earlier(Lsn a, Lsn b) {
+    static Lsn min(Lsn a, Lsn b) {
         return a.compareTo(b) < 0 ? a : b;
     }
 
-    static Lsn later(Lsn a, Lsn b) {
+    static Lsn max(Lsn a, Lsn b) {
         return a.compareTo(b) > 0 ? a : b;
     }
 }

@@ -2,7 +2,7 @@ package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
@@ -17,7 +17,7 @@ public sealed interface Event {
      *
      * @param uri the address at which the coordinator knows this node
      */
-    record ViewSeen(GroupView view, String uri) implements Event {}
+    record ViewReceived(GroupView view, String uri) implements Event {}
 
     /** The metadata returned the current state of the group, after a linearizable read or an accepted or rejected proposal. */
     record GroupRead(ShardGroupImage group) implements Event {}
@@ -32,7 +32,7 @@ public sealed interface Event {
      * @param writeId the deduplication id, or null if the request is never retried
      * @param frames the number of frames in the entry
      */
-    record Write(long request, Fence fence, @Nullable WriteId writeId, Payload payload, int frames, long deadlineNanos) implements Event {}
+    record Write(long request, Fence fence, @Nullable RequestKey writeId, Payload payload, int frames, long deadlineNanos) implements Event {}
 
     record Read(long request, Fence fence, Consistency consistency, long deadlineNanos) implements Event {}
 
@@ -45,13 +45,13 @@ public sealed interface Event {
         UNCONFIRMED
     }
 
-    /** The log is durable up to this LSN. This event is never delivered for an fsync that was requested before an {@link Effect.Truncate} or {@link Effect.InstallFiles}. */
-    record Forced(Lsn upTo) implements Event {}
+    /** The log is durable up to this LSN. This event is never delivered for an fsync that was requested before an {@link Effect.Truncate} or {@link Effect.InstallSnapshot}. */
+    record Fsynced(Lsn upTo) implements Event {}
 
-    record Applied(Lsn lsn, @Nullable WriteId writeId, Outcome outcome) implements Event {}
+    record Applied(Lsn lsn, @Nullable RequestKey writeId, Outcome outcome) implements Event {}
 
-    /** A checksum entry was applied, and this is the checksum of the state at that entry. This event is never delivered for a state from before an {@link Effect.InstallFiles}. */
-    record Summed(Lsn lsn, Checksum sum) implements Event {}
+    /** A checksum entry was applied, and this is the checksum of the state at that entry. This event is never delivered for a state from before an {@link Effect.InstallSnapshot}. */
+    record ChecksumComputed(Lsn lsn, Checksum checksum) implements Event {}
 
     /** All local files and rows were verified after the checksum at this LSN was computed, and are intact. */
     record Verified(Lsn lsn) implements Event {}
@@ -61,7 +61,7 @@ public sealed interface Event {
      *
      * @param state any state except intact; if the data is lost, the core discards the log state that it was created with
      */
-    record CopyDamaged(CopyState state, String reason) implements Event {}
+    record CorruptionDetected(DataIntegrity state, String reason) implements Event {}
 
     /** An fsync or a disk write failed. The operation is never retried. */
     record DiskFailed(String reason) implements Event {}
@@ -79,7 +79,7 @@ public sealed interface Event {
      *
      * @param found the log state that this node will have after installing the snapshot
      */
-    record FilesFetched(Epoch epoch, long stream, MemberLog.Found found) implements Event {}
+    record SnapshotFetched(Epoch epoch, long stream, MemberLog.Recovered found) implements Event {}
 
     /**
      * Starts or cancels a planned switchover. During a switchover the primary rejects new writes, so that all entries become committed.

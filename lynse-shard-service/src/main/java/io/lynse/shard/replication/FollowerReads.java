@@ -18,19 +18,19 @@ final class FollowerReads {
      *
      * @param upTo the LSN that must be applied before the read is served, or null until the primary has confirmed the read
      */
-    private record Waiting(long request, long deadlineNanos, long round, @Nullable Lsn upTo) {}
+    private record PendingRead(long request, long deadlineNanos, long round, @Nullable Lsn upTo) {}
 
-    private List<Waiting> waiting = new ArrayList<>();
+    private List<PendingRead> pending = new ArrayList<>();
     private long round;
 
     /** Adds a read and returns the confirmation round to request from the primary. */
     long add(Event.Read read) {
-        waiting.add(new Waiting(read.request(), read.deadlineNanos(), ++round, null));
+        pending.add(new PendingRead(read.request(), read.deadlineNanos(), ++round, null));
         return round;
     }
 
-    boolean isWaiting() {
-        return waiting.stream().anyMatch(read -> read.upTo == null);
+    boolean hasUnconfirmed() {
+        return pending.stream().anyMatch(read -> read.upTo == null);
     }
 
     long round() {
@@ -42,30 +42,30 @@ final class FollowerReads {
      *
      * @param upToRound the last round that is confirmed; reads of later rounds arrived after the confirmation was requested
      */
-    void granted(long upToRound, Lsn committed, Lsn applied, Effects out) {
-        waiting.replaceAll(read -> read.upTo == null && read.round <= upToRound ? new Waiting(read.request, read.deadlineNanos, read.round, committed) : read);
+    void onConfirmed(long upToRound, Lsn committed, Lsn applied, Effects out) {
+        pending.replaceAll(read -> read.upTo == null && read.round <= upToRound ? new PendingRead(read.request, read.deadlineNanos, read.round, committed) : read);
         applied(applied, out);
     }
 
     void applied(Lsn applied, Effects out) {
-        waiting.removeIf(read -> {
+        pending.removeIf(read -> {
             if (read.upTo == null || applied.compareTo(read.upTo) < 0) return false;
-            out.reply(read.request, new Answer.Readable(applied));
+            out.reply(read.request, new RequestResult.Readable(applied));
             return true;
         });
     }
 
     void expire(long now, Effects out) {
-        waiting.removeIf(read -> {
+        pending.removeIf(read -> {
             if (read.deadlineNanos - now > 0) return false;
-            out.reply(read.request, new Answer.Unknown("the primary did not confirm the read in time"));
+            out.reply(read.request, new RequestResult.Unknown("the primary did not confirm the read in time"));
             return true;
         });
     }
 
     /** Rejects all pending reads. A confirmation from another epoch is no longer valid. */
-    void giveUp(ShardGroupId group, String reason, Effects out) {
-        for (Waiting read : waiting) out.reply(read.request, new Answer.Refused(new LynseError.NotPrimary(group, reason)));
-        waiting.clear();
+    void rejectAll(ShardGroupId group, String reason, Effects out) {
+        for (PendingRead read : pending) out.reply(read.request, new RequestResult.Rejected(new LynseError.NotPrimary(group, reason)));
+        pending.clear();
     }
 }

@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberLog {
 
-    private final int rememberedLsns;
-    private final TreeMap<Lsn, WriteId> waiting = new TreeMap<>(); // write ids of the entries that are not applied yet
-    private final Map<WriteId, Lsn> entries = new HashMap<>();
-    private final LinkedHashMap<WriteId, Remembered> results = new LinkedHashMap<>(); // oldest first
+    private final int deduplicationWindow;
+    private final TreeMap<Lsn, RequestKey> unapplied = new TreeMap<>(); // write ids of the entries that are not applied yet
+    private final Map<RequestKey, Lsn> lsnByWriteId = new HashMap<>();
+    private final LinkedHashMap<RequestKey, CachedWrite> results = new LinkedHashMap<>(); // oldest first
 
     private Lsn first = Lsn.NONE;
     private EpochHistory history = EpochHistory.EMPTY;
     private Lsn durable = Lsn.NONE;
     private Lsn applied = Lsn.NONE;
-    private Lsn ordered = Lsn.NONE; // committed and submitted for applying, but possibly not applied yet
+    private Lsn submitted = Lsn.NONE; // committed and submitted for applying, but possibly not applied yet
 
     /** The cached result of a write id. */
-    public record Remembered(Lsn lsn, Outcome outcome) {}
+    public record CachedWrite(Lsn lsn, Outcome outcome) {}
 
     /**
      * The log state that a node recovers from its disk.
@@ -34,34 +34,34 @@ public final class MemberLog {
      * @param first the first retained LSN, or the next LSN if the log is empty
      * @param history the epochs of the log, all of which is durable
      * @param applied the applied LSN; all entries up to it are committed
-     * @param waiting the write ids of the entries after the applied LSN
+     * @param unapplied the write ids of the entries after the applied LSN
      * @param results the cached results, oldest first
      */
-    public record Found(Lsn first, EpochHistory history, Lsn applied, Map<Lsn, WriteId> waiting, Map<WriteId, Remembered> results) {
-        public static final Found NOTHING = new Found(Lsn.NONE.next(), EpochHistory.EMPTY, Lsn.NONE, Map.of(), Map.of());
+    public record Recovered(Lsn first, EpochHistory history, Lsn applied, Map<Lsn, RequestKey> unapplied, Map<RequestKey, CachedWrite> results) {
+        public static final Recovered EMPTY = new Recovered(Lsn.NONE.next(), EpochHistory.EMPTY, Lsn.NONE, Map.of(), Map.of());
     }
 
-    MemberLog(Found found, int rememberedLsns) {
-        this.rememberedLsns = rememberedLsns;
-        begin(found);
+    MemberLog(Recovered recovered, int deduplicationWindow) {
+        this.deduplicationWindow = deduplicationWindow;
+        load(recovered);
     }
 
     /** Resets this state after the local data was replaced. */
-    void replacedBy(Found found) {
-        waiting.clear();
-        entries.clear();
+    void reset(Recovered recovered) {
+        unapplied.clear();
+        lsnByWriteId.clear();
         results.clear();
-        begin(found);
+        load(recovered);
     }
 
-    private void begin(Found found) {
-        this.first = found.first();
-        this.history = found.history();
-        this.durable = found.history().last();
-        this.applied = found.applied();
-        this.ordered = found.applied();
-        found.waiting().forEach(this::waits);
-        results.putAll(found.results());
+    private void load(Recovered recovered) {
+        this.first = recovered.first();
+        this.history = recovered.history();
+        this.durable = recovered.history().last();
+        this.applied = recovered.applied();
+        this.submitted = recovered.applied();
+        recovered.unapplied().forEach(this::trackUnapplied);
+        results.putAll(recovered.results());
     }
 
     /** Returns the first retained LSN, or the next LSN if the log is empty. */
@@ -70,7 +70,7 @@ public final class MemberLog {
     }
 
     void trimmedTo(Lsn lsn) {
-        first = EpochHistory.later(first, lsn);
+        first = EpochHistory.max(first, lsn);
     }
 
     EpochHistory history() {
@@ -90,34 +90,34 @@ public final class MemberLog {
     }
 
     /** Returns the highest LSN submitted for applying. Entries up to it cannot be truncated, even if they are not applied yet. */
-    Lsn ordered() {
-        return ordered;
+    Lsn submitted() {
+        return submitted;
     }
 
     /** Records that the entries up to this LSN are submitted for applying, and returns whether that LSN advanced. */
-    boolean order(Lsn upTo) {
-        if (upTo.compareTo(ordered) <= 0) return false;
-        ordered = upTo;
+    boolean submitUpTo(Lsn upTo) {
+        if (upTo.compareTo(submitted) <= 0) return false;
+        submitted = upTo;
         return true;
     }
 
     /** Returns the LSN of the unapplied entry with this write id, or null if there is none. */
-    @Nullable Lsn entryOf(WriteId id) {
-        return entries.get(id);
+    @Nullable Lsn entryOf(RequestKey id) {
+        return lsnByWriteId.get(id);
     }
 
-    @Nullable Remembered resultOf(WriteId id) {
+    @Nullable CachedWrite resultOf(RequestKey id) {
         return results.get(id);
     }
 
-    void append(Epoch epoch, Lsn lsn, @Nullable WriteId id) {
-        history = history.with(epoch, lsn);
-        if (id != null) waits(lsn, id);
+    void append(Epoch epoch, Lsn lsn, @Nullable RequestKey id) {
+        history = history.withEntry(epoch, lsn);
+        if (id != null) trackUnapplied(lsn, id);
     }
 
-    void forced(Lsn upTo) {
+    void onFsynced(Lsn upTo) {
         // An fsync that was requested before a truncation can cover entries that no longer exist.
-        durable = EpochHistory.later(durable, EpochHistory.earlier(upTo, last()));
+        durable = EpochHistory.max(durable, EpochHistory.min(upTo, last()));
     }
 
     /**
@@ -125,26 +125,26 @@ public final class MemberLog {
      *
      * @throws IllegalStateException if this would remove a committed entry that was submitted for applying
      */
-    void cutTo(Lsn keep) {
-        if (keep.compareTo(ordered) < 0) throw new IllegalStateException("Cannot truncate the log to LSN " + keep + ": entries are applied up to LSN " + ordered);
-        history = history.cutTo(keep);
-        durable = EpochHistory.earlier(durable, keep);
-        var gone = waiting.tailMap(keep, false);
-        gone.values().forEach(entries::remove);
-        gone.clear();
+    void truncateTo(Lsn keep) {
+        if (keep.compareTo(submitted) < 0) throw new IllegalStateException("Cannot truncate the log to LSN " + keep + ": entries are applied up to LSN " + submitted);
+        history = history.truncatedTo(keep);
+        durable = EpochHistory.min(durable, keep);
+        var truncated = unapplied.tailMap(keep, false);
+        truncated.values().forEach(lsnByWriteId::remove);
+        truncated.clear();
     }
 
-    void applied(Lsn lsn, @Nullable WriteId id, Outcome outcome) {
-        applied = EpochHistory.later(applied, lsn);
+    void applied(Lsn lsn, @Nullable RequestKey id, Outcome outcome) {
+        applied = EpochHistory.max(applied, lsn);
         if (id == null) return;
-        waiting.remove(lsn);
-        entries.remove(id, lsn);
-        if (outcome.isRemembered()) results.putIfAbsent(id, new Remembered(lsn, outcome));
-        while (!results.isEmpty() && results.firstEntry().getValue().lsn().value() + rememberedLsns <= lsn.value()) results.pollFirstEntry();
+        unapplied.remove(lsn);
+        lsnByWriteId.remove(id, lsn);
+        if (outcome.isCacheable()) results.putIfAbsent(id, new CachedWrite(lsn, outcome));
+        while (!results.isEmpty() && results.firstEntry().getValue().lsn().value() + deduplicationWindow <= lsn.value()) results.pollFirstEntry();
     }
 
-    private void waits(Lsn lsn, WriteId id) {
-        waiting.put(lsn, id);
-        entries.putIfAbsent(id, lsn); // the first entry with an id takes effect; a duplicate gets its result
+    private void trackUnapplied(Lsn lsn, RequestKey id) {
+        unapplied.put(lsn, id);
+        lsnByWriteId.putIfAbsent(id, lsn); // the first entry with an id takes effect; a duplicate gets its result
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.shard.replication;
 
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.Role;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param last the end of its log
  * @param applied its applied LSN
  * @param unverified whether the member has neither been the primary nor caught up with one since it started, so that its disk may be an old copy
- * @param silence the time since the last message from the current primary, or since startup if there was none; zero on a primary
- * @param refused whether a connection to the primary was refused since then, which means that its process is down
+ * @param sincePrimaryContact the time since the last message from the current primary, or since startup if there was none; zero on a primary
+ * @param primaryRefusedConnection whether a connection to the primary was refused since then, which means that its process is down
  * @param handedOver whether a switchover can proceed: all entries are committed and new writes are rejected
- * @param copy the integrity of the member's data
+ * @param integrity the integrity of the member's data
  * @param divergence on a primary, the members whose rows differ without a majority to decide; otherwise null
  * @param agreed on a primary, the last LSN at which all members had the same rows; {@link Lsn#NONE} if they have not agreed in this epoch
- * @param trouble why the member is not the primary, or should not be if another member is available; empty if there is no problem
+ * @param problem why the member is not the primary, or should not be if another member is available; empty if there is no problem
  */
 public record MemberReport(
         Role role,
@@ -34,16 +34,16 @@ public record MemberReport(
         Lsn last,
         Lsn applied,
         boolean unverified,
-        Duration silence,
-        boolean refused,
+        Duration sincePrimaryContact,
+        boolean primaryRefusedConnection,
         boolean handedOver,
-        CopyState copy,
+        DataIntegrity integrity,
         @Nullable Divergence divergence,
         Lsn agreed,
-        String trouble) {
+        String problem) {
 
     /** Returns this report for a member that lacks part of its data, with the given description and integrity. */
-    public MemberReport lacking(String what, CopyState copy) {
-        return new MemberReport(role, leads, seen, led, lastEpoch, last, applied, unverified, silence, refused, handedOver, copy, divergence, agreed, what);
+    public MemberReport withMissingData(String description, DataIntegrity integrity) {
+        return new MemberReport(role, leads, seen, led, lastEpoch, last, applied, unverified, sincePrimaryContact, primaryRefusedConnection, handedOver, integrity, divergence, agreed, description);
     }
 }

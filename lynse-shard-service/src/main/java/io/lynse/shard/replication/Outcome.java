@@ -4,7 +4,7 @@ package io.lynse.shard.replication;
 public interface Outcome {
 
     /** Returns whether a retry of the request receives this result. If not, the retry is treated as a new request. */
-    default boolean isRemembered() {
+    default boolean isCacheable() {
         return true;
     }
 }

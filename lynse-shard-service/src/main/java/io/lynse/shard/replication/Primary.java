@@ -8,12 +8,12 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
-import io.lynse.shard.replication.ReplicationMessage.AskToRead;
+import io.lynse.shard.replication.ReplicationMessage.ReadRequest;
 import io.lynse.shard.replication.ReplicationMessage.Compared;
 import io.lynse.shard.replication.ReplicationMessage.Confirmed;
-import io.lynse.shard.replication.ReplicationMessage.Damaged;
+import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Gap;
-import io.lynse.shard.replication.ReplicationMessage.MayRead;
+import io.lynse.shard.replication.ReplicationMessage.ReadGrant;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +30,18 @@ final class Primary {
     private static final int IDLE_TIMEOUTS = 3;
 
     private final ReplicationSettings settings;
-    private final boolean mirrors;
+    private final boolean synchronous;
     private final MemberImage self;
     private final Fence fence;
     private final MemberLog log;
     private final Lsn inherited;
-    private final OutStreams streams;
-    private final Proposals proposals;
-    private final WaitingWrites writes = new WaitingWrites();
+    private final FollowerTracker followers;
+    private final InSyncSetTracker inSyncTracker;
+    private final PendingWrites writes = new PendingWrites();
     private final PrimaryReads reads;
-    private final Comparisons comparisons;
-    private final Joining joining;
-    private final Copies copies;
+    private final ChecksumComparisons comparisons;
+    private final JoiningReplica joining;
+    private final ReplicaRepair repair;
 
     private Lsn committed;
     private long heartbeatAt;
@@ -55,24 +55,24 @@ final class Primary {
      * @param promotion the group as described by the view that promoted this member
      */
     Primary(
-            ReplicationSettings settings, Durability durability, MemberImage self, ShardGroupImage promotion, MemberLog log, OwnSums sums, long now, Effects out) {
+            ReplicationSettings settings, Durability durability, MemberImage self, ShardGroupImage promotion, MemberLog log, LocalChecksums checksums, long now, Effects out) {
         this.settings = settings;
-        mirrors = durability.mirrors();
+        synchronous = durability.synchronous();
         this.self = self;
         this.fence = new Fence(promotion.id(), promotion.epoch());
         this.log = log;
         inherited = log.last();
-        committed = log.ordered();
+        committed = log.submitted();
         reads = new PrimaryReads(fence, inherited);
-        proposals = new Proposals(settings, durability, self, promotion);
-        proposals.committed(committed);
-        streams = new OutStreams(settings, self, fence);
-        comparisons = new Comparisons(settings, self, fence, sums, now);
-        joining = new Joining(settings, inherited, now);
-        copies = new Copies(fence, log, streams, proposals, comparisons, promotion);
+        inSyncTracker = new InSyncSetTracker(settings, durability, self, promotion);
+        inSyncTracker.updateFloor(committed);
+        followers = new FollowerTracker(settings, self, fence);
+        comparisons = new ChecksumComparisons(settings, self, fence, checksums, now);
+        joining = new JoiningReplica(settings, inherited, now);
+        repair = new ReplicaRepair(fence, log, followers, inSyncTracker, comparisons, promotion);
         heartbeatAt = now;
-        streams.follow(promotion, now, out);
-        advance(out);
+        followers.updateMembers(promotion, now, out);
+        maybeAdvanceCommit(out);
     }
 
     Epoch epoch() {
@@ -83,18 +83,18 @@ final class Primary {
         return committed;
     }
 
-    ActiveSet set() {
-        return proposals.set();
+    InSyncSet inSyncSet() {
+        return inSyncTracker.inSyncSet();
     }
 
     /** Returns whether the group has synchronous replicas but none is in sync, so that none could replace this primary yet. */
-    boolean isAlone() {
-        return mirrors && set().counted().size() == 1 && !streams.all().isEmpty();
+    boolean hasNoInSyncReplica() {
+        return synchronous && inSyncSet().members().size() == 1 && !followers.all().isEmpty();
     }
 
     /** Returns the members whose rows differ without a majority to decide, or null if there are none. */
     @Nullable Divergence divergence() {
-        return copies.divergence();
+        return repair.divergence();
     }
 
     /** Returns the last LSN at which all members had the same rows, or {@link Lsn#NONE} if they have not agreed in this epoch. */
@@ -109,30 +109,30 @@ final class Primary {
 
     /** Returns the member that has applied entries that this primary lacks and is ready to be promoted, or null if there is none. */
     @Nullable MemberImage successor() {
-        return copies.successor();
+        return repair.successor();
     }
 
     /** Records that the primary's own data is corrupt. */
-    void damaged() {
-        copies.damaged();
+    void markCorrupt() {
+        repair.damaged();
     }
 
     /** Starts a comparison with the replicas after the local checksum at this LSN has been computed. */
-    void summed(Lsn lsn, long now, Effects out) {
-        if (!copies.isDamaged()) comparisons.begin(lsn, streams.all(), now, out);
+    void onChecksumComputed(Lsn lsn, long now, Effects out) {
+        if (!repair.isDamaged()) comparisons.begin(lsn, followers.all(), now, out);
     }
 
-    void verified(Effects out) {
-        outvoted |= comparisons.verified(streams.all(), out);
+    void onVerified(Effects out) {
+        outvoted |= comparisons.verified(followers.all(), out);
     }
 
     /** Returns whether default reads can be served immediately, because all acknowledged writes, including those of earlier epochs, are applied. */
-    boolean servesReads() {
+    boolean canServeReads() {
         return log.applied().compareTo(inherited) >= 0;
     }
 
     /** Returns whether all entries are committed and new writes are rejected, so that a switchover leaves no write waiting. */
-    boolean handedOver() {
+    boolean isHandedOver() {
         return handingOver && committed.equals(log.last());
     }
 
@@ -143,129 +143,129 @@ final class Primary {
     }
 
     void write(Event.Write write, long now, Effects out) {
-        WriteId id = write.writeId();
-        MemberLog.Remembered result = id == null ? null : log.resultOf(id);
+        RequestKey id = write.writeId();
+        MemberLog.CachedWrite result = id == null ? null : log.resultOf(id);
         if (result != null) {
-            out.reply(write.request(), new Answer.Written(result.lsn(), result.outcome()));
+            out.reply(write.request(), new RequestResult.Written(result.lsn(), result.outcome()));
             return;
         }
         Lsn entry = id == null ? null : log.entryOf(id);
         if (entry == null) {
-            LynseError refusal = refusal(now);
-            if (refusal != null) {
-                out.reply(write.request(), new Answer.Refused(refusal));
+            LynseError writeRejection = writeRejection(now);
+            if (writeRejection != null) {
+                out.reply(write.request(), new RequestResult.Rejected(writeRejection));
                 return;
             }
             entry = append(id, now);
             out.add(new Effect.Append(entry, fence.epoch(), id, write.payload(), write.frames()));
-            out.add(new Effect.Force(entry));
+            out.add(new Effect.Fsync(entry));
         }
         // A retry that is found in the log gets its reply only after its entry is committed and applied (rule 9).
         writes.add(entry, write.request(), write.deadlineNanos());
     }
 
     void read(Event.Read read, long now, Effects out) {
-        if (read.consistency() == Event.Consistency.STRONG) reads.addStrong(read, set(), streams.all(), self, now, out);
+        if (read.consistency() == Event.Consistency.STRONG) reads.addStrong(read, inSyncSet(), followers.all(), self, now, out);
         else reads.add(read); // every acknowledged write is applied on the primary
-        reads.settle(set(), self, log.applied(), out);
+        reads.serveReady(inSyncSet(), self, log.applied(), out);
     }
 
-    void forced(Effects out) {
-        advance(out);
+    void onFsynced(Effects out) {
+        maybeAdvanceCommit(out);
     }
 
-    void applied(Lsn lsn, Outcome outcome, Effects out) {
-        writes.applied(lsn, outcome, out);
-        reads.settle(set(), self, log.applied(), out);
+    void onApplied(Lsn lsn, Outcome outcome, Effects out) {
+        writes.onApplied(lsn, outcome, out);
+        reads.serveReady(inSyncSet(), self, log.applied(), out);
     }
 
-    void received(MemberImage from, ReplicationMessage message, long now, Effects out) {
-        OutStream stream = streams.to(from);
+    void onMessage(MemberImage from, ReplicationMessage message, long now, Effects out) {
+        FollowerProgress stream = followers.streamOf(from);
         if (stream == null) {
             // The sender may be a wiped node whose new id the metadata has already bound.
-            if (message instanceof Report || message instanceof Damaged) proposals.wantToRead();
+            if (message instanceof Report || message instanceof Corrupt) inSyncTracker.requestRead();
             return;
         }
         switch (message) {
-            case Damaged(_, long number) when number == stream.number() -> copies.gone(stream, now, out);
-            case Report report when report.stream() == stream.number() && !stream.accepted() && stream.phase() != OutStream.Phase.GONE ->
-                copies.reported(stream, report, committed, now, out);
-            case Ack ack when ack.stream() == stream.number() && stream.accepted() && stream.phase() != OutStream.Phase.GONE ->
-                acknowledged(stream, ack, now, out);
-            case Gap(_, long number, Lsn next) when number == stream.number() && stream.running() -> {
-                stream.heard(now);
-                streams.ship(stream, next, now, out);
+            case Corrupt(_, long number) when number == stream.streamNumber() -> repair.onCorruptionReported(stream, now, out);
+            case Report report when report.stream() == stream.streamNumber() && !stream.accepted() && stream.phase() != FollowerProgress.Phase.CORRUPT ->
+                repair.onReport(stream, report, committed, now, out);
+            case Ack ack when ack.stream() == stream.streamNumber() && stream.accepted() && stream.phase() != FollowerProgress.Phase.CORRUPT ->
+                onAck(stream, ack, now, out);
+            case Gap(_, long number, Lsn next) when number == stream.streamNumber() && stream.isRunning() -> {
+                stream.recordResponse(now);
+                followers.ship(stream, next, now, out);
             }
-            case AskToRead(_, long number, long round) when number == stream.number() -> {
-                stream.heard(now);
+            case ReadRequest(_, long number, long round) when number == stream.streamNumber() -> {
+                stream.recordResponse(now);
                 // A member outside the in-sync set may lack acknowledged writes. Until the inherited log is committed, the committed LSN may not cover them either.
-                boolean doubted = comparisons.doubts(from);
-                if (!doubted && proposals.counts(from) && committed.compareTo(inherited) >= 0) out.send(from, new MayRead(fence, number, round, committed));
+                boolean mayDiffer = comparisons.mayDiffer(from);
+                if (!mayDiffer && inSyncTracker.contains(from) && committed.compareTo(inherited) >= 0) out.send(from, new ReadGrant(fence, number, round, committed));
             }
-            case Confirmed(_, long number, long round) when number == stream.number() -> {
-                stream.heard(now);
-                reads.confirmed(from, round);
-                reads.settle(set(), self, log.applied(), out);
+            case Confirmed(_, long number, long round) when number == stream.streamNumber() -> {
+                stream.recordResponse(now);
+                reads.confirmedRounds(from, round);
+                reads.serveReady(inSyncSet(), self, log.applied(), out);
             }
-            case Compared compared when compared.stream() == stream.number() && stream.running() && !copies.isDamaged() -> {
-                stream.heard(now);
-                outvoted |= comparisons.said(from, compared, streams.all(), out);
+            case Compared compared when compared.stream() == stream.streamNumber() && stream.isRunning() && !repair.isDamaged() -> {
+                stream.recordResponse(now);
+                outvoted |= comparisons.responses(from, compared, followers.all(), out);
             }
             default -> {} // late, duplicate, or from another stream
         }
     }
 
     /** Handles a refused connection. The member's process is down, so the primary does not wait for the replication timeout. */
-    void connectionRefused(MemberImage member, long now, Effects out) {
-        OutStream stream = streams.to(member);
+    void onConnectionRefused(MemberImage member, long now, Effects out) {
+        FollowerProgress stream = followers.streamOf(member);
         if (stream == null) return;
         stream.refused(now);
-        if (member.equals(copies.better())) return;
+        if (member.equals(repair.memberAhead())) return;
         if (stream.durable().equals(log.last())) return;
-        if (proposals.counts(member)) proposals.leaveOut(member, now, out);
+        if (inSyncTracker.contains(member)) inSyncTracker.proposeRemove(member, now, out);
     }
 
     /** Handles the current state of the group, returned by a proposal or a metadata read. The group is in this primary's epoch. */
-    void learn(ShardGroupImage read, long now, Effects out) {
-        if (!proposals.learn(read)) return;
-        streams.follow(read, now, out);
-        copies.makeWay(now, out); // must run first, so that nothing is committed without the member that is ahead
-        reads.settle(set(), self, log.applied(), out);
-        advance(out);
-        countIn(now, out);
+    void onGroupRead(ShardGroupImage group, long now, Effects out) {
+        if (!inSyncTracker.onGroupRead(group)) return;
+        followers.updateMembers(group, now, out);
+        repair.maybeYield(now, out); // must run first, so that nothing is committed without the member that is ahead
+        reads.serveReady(inSyncSet(), self, log.applied(), out);
+        maybeAdvanceCommit(out);
+        maybeExpandInSyncSet(now, out);
     }
 
     /** Handles a view of this epoch, which carries the group version and the current minimum of in-sync members. A lower minimum may let pending writes commit. */
-    void shown(long version, int minActiveMembers, Effects out) {
-        proposals.hint(version);
-        if (proposals.require(minActiveMembers)) advance(out);
+    void onView(long version, int minActiveMembers, Effects out) {
+        inSyncTracker.onViewVersion(version);
+        if (inSyncTracker.updateMinimum(minActiveMembers)) maybeAdvanceCommit(out);
     }
 
     void tick(long now, Effects out) {
         if (handingOver && now - handOverUntil >= 0) handingOver = false;
         writes.expire(now, out);
         reads.expire(now, out);
-        boolean beat = now - heartbeatAt >= settings.heartbeat().toNanos();
-        if (beat) heartbeatAt = now;
-        streams.keepUp(beat, committed, log.first(), log.last(), now, out);
-        if (joining.tick(committed, now)) advance(out);
-        sumUp(now, out);
-        reads.askAgain(beat, streams.all(), set(), self, out);
-        proposals.tick(slow(now), now, out);
-        countIn(now, out);
+        boolean heartbeatDue = now - heartbeatAt >= settings.heartbeat().toNanos();
+        if (heartbeatDue) heartbeatAt = now;
+        followers.tick(heartbeatDue, committed, log.first(), log.last(), now, out);
+        if (joining.tick(committed, now)) maybeAdvanceCommit(out);
+        maybeAppendChecksum(now, out);
+        reads.retryConfirmations(heartbeatDue, followers.all(), inSyncSet(), self, out);
+        inSyncTracker.tick(findLaggingMember(now), now, out);
+        maybeExpandInSyncSet(now, out);
     }
 
     /** Stops acting as the primary. The next primary may or may not commit the pending entries. */
     void stepDown(String reason, Effects out) {
-        writes.giveUp(reason, out);
-        reads.giveUp(reason, out);
-        streams.stop(out);
+        writes.abandonAll(reason, out);
+        reads.rejectAll(reason, out);
+        followers.stop(out);
     }
 
-    private Lsn append(@Nullable WriteId id, long now) {
-        for (OutStream stream : streams.all()) {
+    private Lsn append(@Nullable RequestKey id, long now) {
+        for (FollowerProgress stream : followers.all()) {
             // The progress timeout starts now for each member that had the whole log.
-            if (stream.durable().equals(log.last())) stream.due(now);
+            if (stream.durable().equals(log.last())) stream.expectProgress(now);
         }
         Lsn entry = log.last().next();
         log.append(fence.epoch(), entry, id);
@@ -273,108 +273,108 @@ final class Primary {
     }
 
     /** Appends a checksum entry when one is due, and repeats unanswered comparison requests. The entry is replicated like any other, but no client waits for it. */
-    private void sumUp(long now, Effects out) {
-        if (copies.isDamaged()) return;
-        comparisons.tick(streams.all(), now, out);
-        if (!comparisons.isDue(committed, log.last(), streams.all(), now) || refusal(now) != null) return;
+    private void maybeAppendChecksum(long now, Effects out) {
+        if (repair.isDamaged()) return;
+        comparisons.tick(followers.all(), now, out);
+        if (!comparisons.isDue(committed, log.last(), followers.all(), now) || writeRejection(now) != null) return;
         Lsn entry = append(null, now);
         comparisons.appended(entry, now);
         out.add(new Effect.AppendChecksum(entry, fence.epoch()));
-        out.add(new Effect.Force(entry));
+        out.add(new Effect.Fsync(entry));
     }
 
-    private @Nullable LynseError refusal(long now) {
-        if (handingOver || copies.better() != null) return new LynseError.NotPrimary(fence.group(), "the primary is handing over to another member");
-        if (!proposals.isLargeEnough()) {
+    private @Nullable LynseError writeRejection(long now) {
+        if (handingOver || repair.memberAhead() != null) return new LynseError.NotPrimary(fence.group(), "the primary is handing over to another member");
+        if (!inSyncTracker.meetsMinimum()) {
             return new LynseError.Unavailable(
-                    "shard group " + fence.group() + " has " + set().counted().size() + " active members, min_active_members is " + proposals.minActiveMembers(),
+                    "shard group " + fence.group() + " has " + inSyncSet().members().size() + " active members, min_active_members is " + inSyncTracker.minActiveMembers(),
                     RETRY_AFTER);
         }
-        MemberImage awaited = proposals.mayShrink() ? null : away(now);
-        if (awaited != null) {
+        MemberImage unavailable = inSyncTracker.canShrink() ? null : findUnavailableMember(now);
+        if (unavailable != null) {
             return new LynseError.Unavailable(
-                    "shard group " + fence.group() + " is waiting for " + awaited + " and cannot continue without it: min_active_members is " + proposals.minActiveMembers(),
+                    "shard group " + fence.group() + " is waiting for " + unavailable + " and cannot continue without it: min_active_members is " + inSyncTracker.minActiveMembers(),
                     RETRY_AFTER);
         }
-        if (log.last().value() - committed.value() >= settings.waitingWritesMax()) {
+        if (log.last().value() - committed.value() >= settings.pendingWritesMax()) {
             return new LynseError.Overloaded("too many writes are waiting for the replicas of shard group " + fence.group(), RETRY_AFTER);
         }
         return null;
     }
 
-    private void acknowledged(OutStream stream, Ack ack, long now, Effects out) {
-        boolean begins = !stream.running();
-        if (begins && stream.phase() == OutStream.Phase.TAKING_FILES) return; // a delayed Ack for data that is being replaced
-        stream.runs();
-        boolean more = stream.acknowledged(ack.durable(), ack.next(), ack.frames(), now);
-        if (begins) streams.ship(stream, stream.keep().next(), now, out);
-        if (more) advance(out);
-        countIn(now, out);
+    private void onAck(FollowerProgress stream, Ack ack, long now, Effects out) {
+        boolean firstAck = !stream.isRunning();
+        if (firstAck && stream.phase() == FollowerProgress.Phase.FETCHING_SNAPSHOT) return; // a delayed Ack for data that is being replaced
+        stream.markRunning();
+        boolean advanced = stream.onAck(ack.durable(), ack.next(), ack.frames(), now);
+        if (firstAck) followers.ship(stream, stream.keep().next(), now, out);
+        if (advanced) maybeAdvanceCommit(out);
+        maybeExpandInSyncSet(now, out);
     }
 
     /** Commits and applies the entries that the whole in-sync set has on disk. */
-    private void advance(Effects out) {
-        Lsn everywhere = streams.everywhere(set().counted(), log.durable());
+    private void maybeAdvanceCommit(Effects out) {
+        Lsn commitLsn = followers.minDurable(inSyncSet().members(), log.durable());
         // Entries of this epoch are not committed below the minimum of in-sync members. The inherited log is exempt, because reads wait for it.
-        if (!proposals.isLargeEnough()) everywhere = EpochHistory.earlier(everywhere, inherited);
-        everywhere = joining.bound(everywhere);
-        if (everywhere.compareTo(committed) <= 0) return;
-        committed = everywhere;
-        proposals.committed(committed);
-        if (log.order(committed)) out.add(new Effect.Apply(committed));
-        streams.tell(committed, out);
+        if (!inSyncTracker.meetsMinimum()) commitLsn = EpochHistory.min(commitLsn, inherited);
+        commitLsn = joining.limitCommit(commitLsn);
+        if (commitLsn.compareTo(committed) <= 0) return;
+        committed = commitLsn;
+        inSyncTracker.updateFloor(committed);
+        if (log.submitUpTo(committed)) out.add(new Effect.Apply(committed));
+        followers.announceCommit(committed, out);
     }
 
     /** Adds a replica to the in-sync set once it has every committed entry and the inherited log (rule 3). The check, the addition and the proposal happen in one step. */
-    private void countIn(long now, Effects out) {
-        if (!mirrors || set().asked() != null || copies.better() != null) return;
-        Lsn level = EpochHistory.later(committed, inherited);
-        for (OutStream stream : streams.all()) {
-            if (!stream.running() || set().counts(stream.member())) continue;
+    private void maybeExpandInSyncSet(long now, Effects out) {
+        if (!synchronous || inSyncSet().proposed() != null || repair.memberAhead() != null) return;
+        Lsn caughtUpLsn = EpochHistory.max(committed, inherited);
+        for (FollowerProgress stream : followers.all()) {
+            if (!stream.isRunning() || inSyncSet().contains(stream.member())) continue;
             // In an idle group, an unreachable replica lacks no entries, but adding it would delay the next read or write.
-            if (stream.isRefused() || owes(stream, now) || now - stream.heardAt() >= settings.replicationTimeout().toNanos()) continue;
-            if (stream.durable().compareTo(level) < 0) {
-                joining.consider(stream, now);
+            if (stream.isRefused() || isStalled(stream, now) || now - stream.streamActiveAt() >= settings.replicationTimeout().toNanos()) continue;
+            if (stream.durable().compareTo(caughtUpLsn) < 0) {
+                joining.maybeWaitFor(stream, now);
                 continue;
             }
-            joining.counted(stream);
-            stream.due(now);
-            proposals.countIn(stream.member(), now, out);
+            joining.onJoined(stream);
+            stream.expectProgress(now);
+            inSyncTracker.proposeAdd(stream.member(), now, out);
             return; // one change at a time, because each proposal needs the version that the previous one produces
         }
     }
 
     /** Returns an in-sync member to remove, or null. Such a member has timed out on an entry or a read confirmation, or has stopped responding. */
-    private @Nullable MemberImage slow(long now) {
-        if (!mirrors) return null;
-        for (MemberImage member : set().counted()) {
-            OutStream stream = streams.to(member);
-            if (stream == null || member.equals(copies.better())) continue;
-            if (owes(stream, now) || reads.hasWaitedFor(member, readPatience(), now)) return member;
+    private @Nullable MemberImage findLaggingMember(long now) {
+        if (!synchronous) return null;
+        for (MemberImage member : inSyncSet().members()) {
+            FollowerProgress stream = followers.streamOf(member);
+            if (stream == null || member.equals(repair.memberAhead())) continue;
+            if (isStalled(stream, now) || reads.hasWaitedFor(member, readConfirmationTimeout(), now)) return member;
             // A dead replica left in the in-sync set would keep a restarted primary waiting for it as a witness.
-            if (now - stream.answeredAt() >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) return member;
+            if (now - stream.lastResponseAt() >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) return member;
         }
         return null;
     }
 
     /** Returns an in-sync member that would block a new write, or null. Such a member is lagging, or became unreachable while the group was idle. */
-    private @Nullable MemberImage away(long now) {
-        for (MemberImage member : set().counted()) {
-            OutStream stream = streams.to(member);
+    private @Nullable MemberImage findUnavailableMember(long now) {
+        for (MemberImage member : inSyncSet().members()) {
+            FollowerProgress stream = followers.streamOf(member);
             if (stream == null) continue;
-            if (stream.isRefused() || !stream.running() && now - stream.movedAt() >= settings.replicationTimeout().toNanos()) return member;
+            if (stream.isRefused() || !stream.isRunning() && now - stream.lastProgressAt() >= settings.replicationTimeout().toNanos()) return member;
         }
-        return slow(now);
+        return findLaggingMember(now);
     }
 
     /** Returns the timeout for read confirmations. It is capped at the default replication timeout, because reads have short deadlines. */
-    private Duration readPatience() {
-        Duration usual = ReplicationSettings.DEFAULT.replicationTimeout();
-        return settings.replicationTimeout().compareTo(usual) < 0 ? settings.replicationTimeout() : usual;
+    private Duration readConfirmationTimeout() {
+        Duration defaultTimeout = ReplicationSettings.DEFAULT.replicationTimeout();
+        return settings.replicationTimeout().compareTo(defaultTimeout) < 0 ? settings.replicationTimeout() : defaultTimeout;
     }
 
     /** Returns whether the member lacks entries and has made no progress within the replication timeout. */
-    private boolean owes(OutStream stream, long now) {
-        return !stream.durable().equals(log.last()) && now - stream.movedAt() >= settings.replicationTimeout().toNanos();
+    private boolean isStalled(FollowerProgress stream, long now) {
+        return !stream.durable().equals(log.last()) && now - stream.lastProgressAt() >= settings.replicationTimeout().toNanos();
     }
 }

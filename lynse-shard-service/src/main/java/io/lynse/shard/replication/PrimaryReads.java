@@ -23,12 +23,12 @@ final class PrimaryReads {
      * @param round the round that must be confirmed, or 0 if the read needs no confirmation
      * @param since when that round was first requested
      */
-    private record Waiting(long request, long deadlineNanos, long round, long since) {}
+    private record PendingRead(long request, long deadlineNanos, long round, long since) {}
 
     private final Fence fence;
     private final Lsn inherited;
-    private final List<Waiting> waiting = new ArrayList<>();
-    private final Map<MemberImage, Long> confirmed = new HashMap<>(); // the last round that each member has confirmed
+    private final List<PendingRead> pending = new ArrayList<>();
+    private final Map<MemberImage, Long> confirmedRounds = new HashMap<>(); // the last round that each member has confirmed
     private long round;
 
     PrimaryReads(Fence fence, Lsn inherited) {
@@ -37,59 +37,59 @@ final class PrimaryReads {
     }
 
     void add(Event.Read read) {
-        waiting.add(new Waiting(read.request(), read.deadlineNanos(), 0, 0));
+        pending.add(new PendingRead(read.request(), read.deadlineNanos(), 0, 0));
     }
 
-    void addStrong(Event.Read read, ActiveSet set, Collection<OutStream> streams, MemberImage self, long now, Effects out) {
-        waiting.add(new Waiting(read.request(), read.deadlineNanos(), ++round, now));
-        ask(streams, set, self, out);
+    void addStrong(Event.Read read, InSyncSet inSyncSet, Collection<FollowerProgress> streams, MemberImage self, long now, Effects out) {
+        pending.add(new PendingRead(read.request(), read.deadlineNanos(), ++round, now));
+        requestConfirmations(streams, inSyncSet, self, out);
     }
 
-    void confirmed(MemberImage member, long upTo) {
-        confirmed.merge(member, upTo, Math::max);
+    void confirmedRounds(MemberImage member, long upTo) {
+        confirmedRounds.merge(member, upTo, Math::max);
     }
 
     /** Returns whether a read has waited at least the given time for this member's confirmation. */
-    boolean hasWaitedFor(MemberImage member, Duration time, long now) {
-        long heard = confirmed.getOrDefault(member, 0L);
-        return waiting.stream().anyMatch(read -> read.round > heard && now - read.since >= time.toNanos());
+    boolean hasWaitedFor(MemberImage member, Duration timeout, long now) {
+        long confirmedRound = confirmedRounds.getOrDefault(member, 0L);
+        return pending.stream().anyMatch(read -> read.round > confirmedRound && now - read.since >= timeout.toNanos());
     }
 
-    void settle(ActiveSet set, MemberImage self, Lsn applied, Effects out) {
+    void serveReady(InSyncSet inSyncSet, MemberImage self, Lsn applied, Effects out) {
         if (applied.compareTo(inherited) < 0) return;
-        long everywhere = round;
-        for (MemberImage member : set.counted()) {
-            if (!member.equals(self)) everywhere = Math.min(everywhere, confirmed.getOrDefault(member, 0L));
+        long minRound = round;
+        for (MemberImage member : inSyncSet.members()) {
+            if (!member.equals(self)) minRound = Math.min(minRound, confirmedRounds.getOrDefault(member, 0L));
         }
-        long settled = everywhere;
-        waiting.removeIf(read -> {
-            if (read.round > settled) return false;
-            out.reply(read.request, new Answer.Readable(applied));
+        long confirmedByAll = minRound;
+        pending.removeIf(read -> {
+            if (read.round > confirmedByAll) return false;
+            out.reply(read.request, new RequestResult.Readable(applied));
             return true;
         });
     }
 
-    void askAgain(boolean due, Collection<OutStream> streams, ActiveSet set, MemberImage self, Effects out) {
-        if (due && waiting.stream().anyMatch(read -> read.round > 0)) ask(streams, set, self, out);
+    void retryConfirmations(boolean due, Collection<FollowerProgress> streams, InSyncSet inSyncSet, MemberImage self, Effects out) {
+        if (due && pending.stream().anyMatch(read -> read.round > 0)) requestConfirmations(streams, inSyncSet, self, out);
     }
 
     void expire(long now, Effects out) {
-        waiting.removeIf(read -> {
+        pending.removeIf(read -> {
             if (read.deadlineNanos - now > 0) return false;
-            out.reply(read.request, new Answer.Unknown("the primary could not confirm the read in time"));
+            out.reply(read.request, new RequestResult.Unknown("the primary could not confirm the read in time"));
             return true;
         });
     }
 
-    void giveUp(String reason, Effects out) {
-        for (Waiting read : waiting) out.reply(read.request, new Answer.Refused(new LynseError.NotPrimary(fence.group(), reason)));
-        waiting.clear();
+    void rejectAll(String reason, Effects out) {
+        for (PendingRead read : pending) out.reply(read.request, new RequestResult.Rejected(new LynseError.NotPrimary(fence.group(), reason)));
+        pending.clear();
     }
 
-    private void ask(Collection<OutStream> streams, ActiveSet set, MemberImage self, Effects out) {
-        for (OutStream stream : streams) {
-            if (set.counts(stream.member()) && !stream.member().equals(self)) {
-                out.send(stream.member(), new ReplicationMessage.StillPrimary(fence, stream.number(), round));
+    private void requestConfirmations(Collection<FollowerProgress> streams, InSyncSet inSyncSet, MemberImage self, Effects out) {
+        for (FollowerProgress stream : streams) {
+            if (inSyncSet.contains(stream.member()) && !stream.member().equals(self)) {
+                out.send(stream.member(), new ReplicationMessage.ConfirmEpoch(fence, stream.streamNumber(), round));
             }
         }
     }

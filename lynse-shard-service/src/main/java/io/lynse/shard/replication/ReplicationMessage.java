@@ -41,7 +41,7 @@ public sealed interface ReplicationMessage {
     record Accept(Fence fence, long stream, Lsn keep, Lsn inherited) implements ReplicationMessage {}
 
     /** The follower must fetch a snapshot, because the primary's log lacks entries that the follower needs, or the follower's data is unusable. */
-    record TakeFiles(Fence fence, long stream) implements ReplicationMessage {}
+    record SnapshotRequired(Fence fence, long stream) implements ReplicationMessage {}
 
     /**
      * A part of a log entry.
@@ -52,7 +52,7 @@ public sealed interface ReplicationMessage {
      * @param committed the primary's committed LSN, as in {@link Commit}
      */
     record Frame(
-            Fence fence, long stream, Lsn lsn, Epoch entryEpoch, int index, boolean last, @Nullable WriteId writeId, Payload payload, Lsn committed)
+            Fence fence, long stream, Lsn lsn, Epoch entryEpoch, int index, boolean last, @Nullable RequestKey writeId, Payload payload, Lsn committed)
             implements ReplicationMessage {}
 
     /** The follower received a frame out of order. The primary must resend from entry {@code next}. */
@@ -71,17 +71,17 @@ public sealed interface ReplicationMessage {
     record Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames) implements ReplicationMessage {}
 
     /** The follower's data is corrupt or marked for rebuild. Sent instead of a report, or at any time after it. The follower's earlier acknowledgements are no longer valid. */
-    record Damaged(Fence fence, long stream) implements ReplicationMessage {}
+    record Corrupt(Fence fence, long stream) implements ReplicationMessage {}
 
     /** The primary's checksum at an LSN. The primary repeats this request until the follower has sent its final response. */
-    record Compare(Fence fence, long stream, Lsn lsn, Checksum sum) implements ReplicationMessage {}
+    record Compare(Fence fence, long stream, Lsn lsn, Checksum checksum) implements ReplicationMessage {}
 
     /**
      * The follower's checksum at an LSN.
      *
-     * @param sound whether the follower has verified its files since, and found them intact
+     * @param verified whether the follower has verified its files since, and found them intact
      */
-    record Compared(Fence fence, long stream, Lsn lsn, Checksum sum, boolean sound) implements ReplicationMessage {}
+    record Compared(Fence fence, long stream, Lsn lsn, Checksum checksum, boolean verified) implements ReplicationMessage {}
 
     /** A majority of the voters has a different checksum at this LSN. The follower must mark its data for rebuild. */
     record Outvoted(Fence fence, long stream, Lsn lsn) implements ReplicationMessage {}
@@ -90,13 +90,13 @@ public sealed interface ReplicationMessage {
     record Fenced(Fence fence) implements ReplicationMessage {}
 
     /** The follower requests one confirmation for all its pending reads. */
-    record AskToRead(Fence fence, long stream, long round) implements ReplicationMessage {}
+    record ReadRequest(Fence fence, long stream, long round) implements ReplicationMessage {}
 
     /** The primary confirms that the follower is in the in-sync set, and may serve reads once it has applied {@code committed}. */
-    record MayRead(Fence fence, long stream, long round, Lsn committed) implements ReplicationMessage {}
+    record ReadGrant(Fence fence, long stream, long round, Lsn committed) implements ReplicationMessage {}
 
     /** The primary asks whether its epoch is still the highest, in order to serve strong reads. */
-    record StillPrimary(Fence fence, long stream, long round) implements ReplicationMessage {}
+    record ConfirmEpoch(Fence fence, long stream, long round) implements ReplicationMessage {}
 
     record Confirmed(Fence fence, long stream, long round) implements ReplicationMessage {}
 }

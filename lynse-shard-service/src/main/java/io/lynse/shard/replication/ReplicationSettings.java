@@ -8,22 +8,22 @@ import java.time.Duration;
  * @param replicationTimeout how long a member that lacks entries may make no progress before it is marked stale
  * @param heartbeat the interval between the primary's heartbeats to each member
  * @param retry the delay before an unanswered proposal, report or read is repeated
- * @param filesTimeout how long a member that is fetching a snapshot may be unresponsive before its stream is restarted; the member reports four times per timeout
+ * @param snapshotTimeout how long a member that is fetching a snapshot may be unresponsive before its stream is restarted; the member reports four times per timeout
  * @param handOverTimeout how long a primary rejects writes for a switchover before it accepts them again
  * @param checksumInterval the interval between the primary's checksum entries
- * @param waitingWritesMax the maximum number of uncommitted entries; further writes are rejected
- * @param rememberedLsns the number of entries for which the result of a write id is cached
+ * @param pendingWritesMax the maximum number of uncommitted entries; further writes are rejected
+ * @param deduplicationWindow the number of entries for which the result of a write id is cached
  * @param applyLagMax the maximum number of entries that a follower may acknowledge beyond its applied LSN, which keeps promotions short
  */
 public record ReplicationSettings(
         Duration replicationTimeout,
         Duration heartbeat,
         Duration retry,
-        Duration filesTimeout,
+        Duration snapshotTimeout,
         Duration handOverTimeout,
         Duration checksumInterval,
-        int waitingWritesMax,
-        int rememberedLsns,
+        int pendingWritesMax,
+        int deduplicationWindow,
         int applyLagMax) {
 
     public static final ReplicationSettings DEFAULT = new ReplicationSettings(

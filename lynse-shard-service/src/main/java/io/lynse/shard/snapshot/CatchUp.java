@@ -1,9 +1,9 @@
 package io.lynse.shard.snapshot;
 
 import io.lynse.model.Deadline;
-import io.lynse.storage.NodeCopy;
-import io.lynse.storage.snapshot.CopyContents;
-import io.lynse.storage.snapshot.IncomingCopy;
+import io.lynse.storage.LocalReplica;
+import io.lynse.storage.snapshot.SnapshotContents;
+import io.lynse.storage.snapshot.SnapshotReceiver;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,142 +16,142 @@ public final class CatchUp implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
     /** How long the lease is renewed after a fetch, so that the source retains the log after the snapshot. The limit is needed because some replicas never become in sync, such as asynchronous ones. */
-    private static final Duration TAKING_LOG_MAX = Duration.ofHours(1);
+    private static final Duration LOG_CATCH_UP_MAX = Duration.ofHours(1);
 
-    private final NodeCopy storage;
-    private final Duration keepEvery;
-    private volatile @Nullable Running running; // written only while holding the lock
-    private @Nullable Running installed; // its snapshot lease is still held
+    private final LocalReplica storage;
+    private final Duration renewInterval;
+    private volatile @Nullable Transfer running; // written only while holding the lock
+    private @Nullable Transfer installed; // its snapshot lease is still held
 
-    private final class Running {
+    private final class Transfer {
         private final long stream;
-        private final IncomingCopy copy;
-        private final FileFetch fetch;
+        private final SnapshotReceiver receiver;
+        private final SnapshotFetch fetch;
         private final Thread thread;
-        private final Thread keeping = Thread.ofVirtual().name("catch-up-keep").unstarted(this::keep);
+        private final Thread renewer = Thread.ofVirtual().name("catch-up-keep").unstarted(this::renewLease);
         private volatile boolean fetched;
 
-        Running(Giver giver, long stream, IncomingCopy copy, Consumer<CopyContents> whenFetched) {
+        Transfer(RemoteSnapshotSource source, long stream, SnapshotReceiver receiver, Consumer<SnapshotContents> onFetched) {
             this.stream = stream;
-            this.copy = copy;
-            fetch = new FileFetch(copy, giver);
-            thread = Thread.ofPlatform().daemon().name("lynse-catch-up").unstarted(() -> run(whenFetched));
+            this.receiver = receiver;
+            fetch = new SnapshotFetch(receiver, source);
+            thread = Thread.ofPlatform().daemon().name("lynse-catch-up").unstarted(() -> run(onFetched));
         }
 
-        private void run(Consumer<CopyContents> whenFetched) {
-            keeping.start();
+        private void run(Consumer<SnapshotContents> onFetched) {
+            renewer.start();
             try {
-                CopyContents contents = fetch.run();
+                SnapshotContents contents = fetch.run();
                 if (contents == null) return;
                 fetched = true;
-                log.atInfo().addKeyValue("lsn", contents.applied()).addKeyValue("bytes", copy.bytesTotal()).log("snapshot fetched and verified");
-                whenFetched.accept(contents);
-            } catch (InterruptedException stopped) {
+                log.atInfo().addKeyValue("lsn", contents.applied()).addKeyValue("bytes", receiver.bytesTotal()).log("snapshot fetched and verified");
+                onFetched.accept(contents);
+            } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             } finally {
-                if (!fetched) keeping.interrupt();
+                if (!fetched) renewer.interrupt();
             }
         }
 
         /** Renews the lease, including while the snapshot is verified and while this member replays the log after it. Under steady writes that log exceeds what the source retains for a follower, and the rebuild would have to start over. */
-        private void keep() {
+        private void renewLease() {
             try {
                 Deadline end = null;
                 while (end == null || !end.passed()) {
-                    Thread.sleep(keepEvery);
-                    fetch.keep();
-                    if (end == null && fetched) end = Deadline.after(TAKING_LOG_MAX);
+                    Thread.sleep(renewInterval);
+                    fetch.renewLease();
+                    if (end == null && fetched) end = Deadline.after(LOG_CATCH_UP_MAX);
                 }
-            } catch (InterruptedException over) {
+            } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
 
-        private void letGo() {
-            keeping.interrupt();
-            fetch.release();
+        private void releaseLease() {
+            renewer.interrupt();
+            fetch.releaseLease();
         }
 
-        private void end() {
-            keeping.interrupt();
+        private void cancelAndWait() {
+            renewer.interrupt();
             fetch.cancel();
             thread.interrupt(); // a call may be blocked on the source
-            joinWhateverHurries(); // two fetches must never write to the same directory
-            copy.close();
+            joinUninterruptibly(); // two fetches must never write to the same directory
+            receiver.close();
         }
 
-        private void joinWhateverHurries() {
-            boolean hurried = false;
+        private void joinUninterruptibly() {
+            boolean wasInterrupted = false;
             while (thread.isAlive()) {
                 try {
                     thread.join();
-                } catch (InterruptedException told) {
-                    hurried = true;
+                } catch (InterruptedException interrupted) {
+                    wasInterrupted = true;
                 }
             }
-            if (hurried) Thread.currentThread().interrupt();
+            if (wasInterrupted) Thread.currentThread().interrupt();
         }
     }
 
-    public CatchUp(NodeCopy storage, CatchUpSettings settings) {
+    public CatchUp(LocalReplica storage, CatchUpSettings settings) {
         this.storage = storage;
-        keepEvery = settings.patience().dividedBy(4);
+        renewInterval = settings.leaseTimeout().dividedBy(4);
     }
 
     /**
      * Starts fetching a snapshot. Cancels any running fetch and waits briefly for it to end.
      *
      * @param stream the replication stream that needs the snapshot
-     * @param whenFetched called on another thread when the snapshot is staged and verified, but not after {@link #cancel}; it must only hand the result over, and must not call back into this class
+     * @param onFetched called on another thread when the snapshot is staged and verified, but not after {@link #cancel}; it must only hand the result over, and must not call back into this class
      */
-    public synchronized void fetch(Giver giver, long stream, Consumer<CopyContents> whenFetched) {
+    public synchronized void fetch(RemoteSnapshotSource source, long stream, Consumer<SnapshotContents> onFetched) {
         cancel();
-        if (installed != null) installed.letGo(); // the leased snapshot is older than the one needed now
+        if (installed != null) installed.releaseLease(); // the leased snapshot is older than the one needed now
         installed = null;
-        running = new Running(giver, stream, storage.incoming(), whenFetched);
+        running = new Transfer(source, stream, storage.snapshotReceiver(), onFetched);
         running.thread.start();
         log.atInfo().addKeyValue("stream", stream).log("fetching a snapshot from another member");
     }
 
     /**
-     * Replaces this node's copy by what was fetched, see {@link NodeCopy#install}. Waits for that.
+     * Replaces this node's copy by what was fetched, see {@link LocalReplica#install}. Waits for that.
      * @throws IllegalStateException if nothing was fetched for that stream
      */
     public synchronized void install(long stream) {
-        Running now = running;
-        if (now == null || now.stream != stream || !now.fetched) throw new IllegalStateException("no snapshot was fetched for stream " + stream);
+        Transfer current = running;
+        if (current == null || current.stream != stream || !current.fetched) throw new IllegalStateException("no snapshot was fetched for stream " + stream);
         running = null;
-        installed = now;
-        storage.install(now.copy);
+        installed = current;
+        storage.install(current.receiver);
     }
 
     /** Cancels the fetch because the log suffices or another stream has started. The staged data is kept for a day. */
     public synchronized void cancel() {
-        Running before = running;
+        Transfer before = running;
         running = null;
-        if (before != null) before.end();
+        if (before != null) before.cancelAndWait();
     }
 
     /** Releases the lease and deletes the staged data once this member has caught up. Do not call it earlier: until the stream runs, only the lease makes the source retain the log after the snapshot. */
     public synchronized void discard() {
-        Running now = running;
-        Running held = now == null ? installed : now;
+        Transfer current = running;
+        Transfer leaseHolder = current == null ? installed : current;
         installed = null;
         cancel();
-        if (held != null) held.letGo();
-        storage.incoming().discard();
+        if (leaseHolder != null) leaseHolder.releaseLease();
+        storage.snapshotReceiver().discard();
     }
 
     public CatchUpProgress progress() {
-        Running now = running;
-        if (now == null) return CatchUpProgress.NONE;
-        CatchUpProgress at = now.fetch.progress();
-        return now.fetched ? new CatchUpProgress(CatchUpProgress.Phase.FETCHED, at.bytesDone(), at.bytesTotal(), "") : at;
+        Transfer current = running;
+        if (current == null) return CatchUpProgress.NONE;
+        CatchUpProgress fetchProgress = current.fetch.progress();
+        return current.fetched ? new CatchUpProgress(CatchUpProgress.Phase.FETCHED, fetchProgress.bytesDone(), fetchProgress.bytesTotal(), "") : fetchProgress;
     }
 
     @Override
     public synchronized void close() {
         cancel();
-        if (installed != null) installed.keeping.interrupt();
+        if (installed != null) installed.renewer.interrupt();
     }
 }

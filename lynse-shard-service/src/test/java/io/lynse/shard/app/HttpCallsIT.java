@@ -47,13 +47,13 @@ class HttpCallsIT {
     static final List<String> METHODS = ShardGrpc.getServiceDescriptor().getMethods().stream().map(method -> "/" + method.getFullMethodName()).toList();
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static RunningNode node;
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(folder, Map.of("lynse.http.api-key", KEY, "lynse.grpc.enabled", false, "lynse.grpc.entry-bytes-max", "1MB"), KEY);
+        node = RunningNode.start(directory, Map.of("lynse.http.api-key", KEY, "lynse.grpc.enabled", false, "lynse.grpc.entry-bytes-max", "1MB"), KEY);
     }
 
     @AfterAll
@@ -63,27 +63,27 @@ class HttpCallsIT {
 
     @ParameterizedTest
     @FieldSource("METHODS")
-    void everyCallWantsTheKeyAndIsThere(String method) throws Exception {
+    void everyMethodIsRoutedAndRequiresTheKey(String method) throws Exception {
         assertThat(CLIENT.send(request(method, PROBE).build(), BodyHandlers.ofByteArray()).statusCode()).isEqualTo(401);
         assertThat(CLIENT.send(request(method, PROBE).header("Authorization", "Bearer wrong").build(), BodyHandlers.ofByteArray()).statusCode()).isEqualTo(401);
         assertThat(send(method, PROBE).headers().firstValue("content-type")).hasValue(GrpcWeb.CONTENT_TYPE);
     }
 
     @Test
-    void aCallIsAnswered() throws Exception {
-        HttpResponse<byte[]> answer = send("/lynse.v1.Shard/Probe", PROBE);
-        assertThat(answer.statusCode()).isEqualTo(200);
-        var in = new ByteArrayInputStream(answer.body());
+    void returnsReplyAndStatusFrames() throws Exception {
+        HttpResponse<byte[]> response = send("/lynse.v1.Shard/Probe", PROBE);
+        assertThat(response.statusCode()).isEqualTo(200);
+        var in = new ByteArrayInputStream(response.body());
         assertThat(ProbeReply.parseFrom(Objects.requireNonNull(Frame.read(in, 1 << 20)).bytes()).getRole()).isEqualTo("standalone");
-        assertThat(Objects.requireNonNull(Frame.read(in, 1 << 20)).ended().getStatus()).isEqualTo(Status.OK);
+        assertThat(Objects.requireNonNull(Frame.read(in, 1 << 20)).parseStatus().getStatus()).isEqualTo(Status.OK);
         assertThat(in.available()).isZero();
     }
 
-    static final List<Arguments> REFUSED = List.of(
+    static final List<Arguments> REJECTED = List.of(
             arguments("not a frame", "Probe", new byte[] {7, 7}, 400, "body: a frame cannot begin with 7"),
             arguments("a truncated frame", "Probe", new byte[] {0, 0, 0, 0, 9, 1}, 400, "body: the body ends 8 bytes early"),
             arguments("no message", "Probe", new byte[0], 400, "body: the message is missing"),
-            arguments("two messages", "Probe", join(PROBE, PROBE), 400, "body: this method accepts only one message"),
+            arguments("two messages", "Probe", concat(PROBE, PROBE), 400, "body: this method accepts only one message"),
             arguments("a malformed message", "Probe", new byte[] {0, 0, 0, 0, 2, (byte) 0xff, (byte) 0xff}, 400, "body: malformed message"),
             arguments("a fence without a group", "DescribeCollection", body(DescribeCollectionRequest.getDefaultInstance()), 400, "shard group name"),
             arguments("a node that is not a primary", "DescribeCollection",
@@ -93,14 +93,14 @@ class HttpCallsIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("REJECTED")
-    void whatCannotBeServedIsAClearError(String what, String method, byte[] body, int status, String reason) throws Exception {
-        HttpResponse<byte[]> answer = send("/lynse.v1.Shard/" + method, body);
-        assertThat(answer.statusCode()).as(new String(answer.body(), StandardCharsets.UTF_8)).isEqualTo(status);
-        assertThat(Objects.requireNonNull(Frame.read(new ByteArrayInputStream(answer.body()), 1 << 20)).ended().getStatus().getDescription()).contains(reason);
+    void rejectsInvalidCallWithClearError(String what, String method, byte[] body, int status, String reason) throws Exception {
+        HttpResponse<byte[]> response = send("/lynse.v1.Shard/" + method, body);
+        assertThat(response.statusCode()).as(new String(response.body(), StandardCharsets.UTF_8)).isEqualTo(status);
+        assertThat(Objects.requireNonNull(Frame.read(new ByteArrayInputStream(response.body()), 1 << 20)).parseStatus().getStatus().getDescription()).contains(reason);
     }
 
     @Test
-    void aCallSaysWhatItIsAndHowLongItWaits() throws Exception {
+    void requiresContentTypeAndDeadline() throws Exception {
         var untimed = HttpRequest.newBuilder(uri("/lynse.v1.Shard/Probe")).header("Authorization", "Bearer " + KEY);
         HttpResponse<String> noDeadline = CLIENT.send(untimed.copy().header("Content-Type", GrpcWeb.CONTENT_TYPE).POST(BodyPublishers.ofByteArray(PROBE)).build(), BodyHandlers.ofString());
         assertThat(noDeadline.statusCode()).isEqualTo(400);
@@ -124,18 +124,18 @@ class HttpCallsIT {
     }
 
     private static byte[] body(MessageLite message) {
-        return join(Frame.message(message.toByteArray()).head(), message.toByteArray());
+        return concat(Frame.message(message.toByteArray()).head(), message.toByteArray());
     }
 
     /** Returns 2 MiB in eight chunks. The last chunks arrive after the call has been rejected. */
     private static byte[] large() {
         byte[] chunk = body(Chunk.newBuilder().setData(ByteString.copyFrom(new byte[256 << 10])).build());
         byte[] all = new byte[0];
-        for (int i = 0; i < 8; i++) all = join(all, chunk);
+        for (int i = 0; i < 8; i++) all = concat(all, chunk);
         return all;
     }
 
-    private static byte[] join(byte[] first, byte[] second) {
+    private static byte[] concat(byte[] first, byte[] second) {
         var out = new ByteArrayOutputStream();
         out.writeBytes(first);
         out.writeBytes(second);

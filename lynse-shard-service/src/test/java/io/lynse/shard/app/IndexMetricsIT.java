@@ -21,7 +21,7 @@ class IndexMetricsIT {
     Path directory;
 
     @Test
-    void followAnIndexThroughItsLife() throws InterruptedException {
+    void metricsFollowTheIndexLifecycle() throws InterruptedException {
         try (var node = RunningNode.start(directory)) {
             node.post("/create_database", "{\"database_name\":\"d\"}");
             node.post("/required_collection", COLLECTION + ",\"dim\":2}");

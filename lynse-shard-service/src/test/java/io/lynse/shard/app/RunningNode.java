@@ -25,9 +25,9 @@ final class RunningNode implements AutoCloseable {
      *
      * @param key the API key to send with every request, or null
      */
-    static RunningNode start(Path directory, Map<String, Object> more, @Nullable String key) {
+    static RunningNode start(Path directory, Map<String, Object> overrides, @Nullable String key) {
         var properties = new HashMap<String, Object>(Map.of("lynse.data-dir", directory.toString(), "server.port", 0, "lynse.grpc.port", 0, "lynse.warm-up", false));
-        properties.putAll(more);
+        properties.putAll(overrides);
         return new RunningNode(new ServeOptions().application(ShardNode.class, properties).run(), key);
     }
 

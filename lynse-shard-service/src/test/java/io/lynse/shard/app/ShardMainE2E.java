@@ -32,7 +32,7 @@ class ShardMainE2E {
     private final List<LynseProcess> started = new ArrayList<>();
 
     @AfterEach
-    void leaveNoProcess() {
+    void killProcesses() {
         for (LynseProcess process : started) process.kill(); // before its directory is deleted
     }
 
@@ -59,16 +59,16 @@ class ShardMainE2E {
     }
 
     @Test
-    void anErrorAtTheStartIsOneLineAndNoStackTrace() throws Exception {
+    void startupErrorIsOneLineWithoutStackTrace() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
         LynseProcess unusable = serve("--port", "" + FreePorts.find(1).getFirst(), "--data-dir", file.toString());
-        assertRefused(unusable, file.toString());
+        assertStartupFails(unusable, file.toString());
 
-        assertRefused(serve("--prot", "1"), "--prot");
+        assertStartupFails(serve("--prot", "1"), "--prot");
 
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            LynseProcess late = serve("--port", "" + taken.getLocalPort(), "--data-dir", directory.resolve("data").toString());
-            assertRefused(late, "port " + taken.getLocalPort() + " (HTTP)");
+        try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            LynseProcess late = serve("--port", "" + occupied.getLocalPort(), "--data-dir", directory.resolve("data").toString());
+            assertStartupFails(late, "port " + occupied.getLocalPort() + " (HTTP)");
         }
     }
 
@@ -89,11 +89,11 @@ class ShardMainE2E {
         assertThat(process.output()).doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
     }
 
-    private void assertRefused(LynseProcess process, String named) {
+    private void assertStartupFails(LynseProcess process, String expectedText) {
         int exitCode = process.awaitExit();
         String all = process.output();
         assertThat(exitCode).as(all).isNotZero();
-        assertThat(all).contains(named).doesNotContain("\tat ").doesNotContain("Exception");
+        assertThat(all).contains(expectedText).doesNotContain("\tat ").doesNotContain("Exception");
     }
 
     private LynseProcess serve(String... flags) throws IOException {

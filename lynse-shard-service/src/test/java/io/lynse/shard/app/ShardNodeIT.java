@@ -9,7 +9,7 @@ import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.Epoch;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
@@ -43,7 +43,7 @@ class ShardNodeIT {
     @Test
     void rowsAreFoundAndSurviveARestart() {
         try (var node = RunningNode.start(directory)) {
-            fill(node);
+            addRows(node);
             assertThat(search(node)).isEqualTo("[2,\"one\"]");
         }
         try (var node = RunningNode.start(directory)) {
@@ -57,9 +57,9 @@ class ShardNodeIT {
     }
 
     @Test
-    void aNodeIsNoClusterToItsClients() {
+    void standaloneNodeExposesNoClusterConfig() {
         try (var node = RunningNode.start(directory)) {
-            fill(node);
+            addRows(node);
             var config = node.post("/get_collection_config", COLLECTION + "}").json().at("/params/config");
             assertThat(config.has("integer_id_routing")).isFalse();
             assertThat(config.at("/dim").intValue()).isEqualTo(2);
@@ -67,9 +67,9 @@ class ShardNodeIT {
     }
 
     @Test
-    void theOpenPathsAndTheMetricsSayWhatItIs() {
+    void healthRoutesAndMetricsDescribeTheNode() {
         try (var node = RunningNode.start(directory)) {
-            fill(node);
+            addRows(node);
             assertThat(node.get("/readyz").json().at("/root_path").stringValue()).isEqualTo(directory.toString());
             assertThat(node.get("/healthz").json().at("/status").stringValue()).isEqualTo("ok");
             assertThat(node.get("/").json().at("/message").stringValue()).isEqualTo("LynseDB HTTP API");
@@ -81,22 +81,22 @@ class ShardNodeIT {
     @Test
     void withAKeyOnlyTheHealthPathsAreOpen() {
         Map<String, Object> key = Map.of("lynse.http.api-key", "sesame");
-        try (var stranger = RunningNode.start(directory.resolve("a"), key, null)) {
-            assertThat(List.of("/", "/healthz", "/readyz")).allSatisfy(open -> assertThat(stranger.get(open).status()).isEqualTo(200));
-            assertThat(List.of("/list_databases", "/metrics", "/nope")).allSatisfy(closed -> assertThat(stranger.get(closed).status()).isEqualTo(401));
+        try (var withoutKey = RunningNode.start(directory.resolve("a"), key, null)) {
+            assertThat(List.of("/", "/healthz", "/readyz")).allSatisfy(open -> assertThat(withoutKey.get(open).status()).isEqualTo(200));
+            assertThat(List.of("/list_databases", "/metrics", "/nope")).allSatisfy(closed -> assertThat(withoutKey.get(closed).status()).isEqualTo(401));
         }
-        try (var friend = RunningNode.start(directory.resolve("b"), key, "sesame")) {
-            assertThat(friend.get("/list_databases").status()).isEqualTo(200);
-            assertThat(friend.get("/metrics").status()).isEqualTo(200);
-            assertThat(friend.get("/nope").status()).isEqualTo(404);
+        try (var withKey = RunningNode.start(directory.resolve("b"), key, "sesame")) {
+            assertThat(withKey.get("/list_databases").status()).isEqualTo(200);
+            assertThat(withKey.get("/metrics").status()).isEqualTo(200);
+            assertThat(withKey.get("/nope").status()).isEqualTo(404);
         }
     }
 
     @Test
-    void aMemberReadsForAnyoneAndWritesForItsCoordinatorOnly() {
+    void memberServesDirectReadsButRejectsDirectWrites() {
         try (var node = RunningNode.start(directory)) {
             var view = new GroupView("c", new ShardGroupId("sg0"), new Epoch(9), 1, 1, new GroupView.Member("http://me", null), List.of(), "http://door:7637");
-            assertThat(node.context.getBean(MemberDriver.class).see(view, "http://me", Deadline.after(Duration.ofSeconds(60))).refusal()).isEmpty();
+            assertThat(node.context.getBean(MemberDriver.class).probe(view, "http://me", Deadline.after(Duration.ofSeconds(60))).rejection()).isEmpty();
             var create = CreateDatabase.newBuilder().setDatabase("docs").build().toByteString().asReadOnlyByteBuffer();
             node.context.getBean(MemberDriver.class)
                     .write(new Fence(new ShardGroupId("sg0"), new Epoch(9)), EntryDecoder.parse(EntryType.CREATE_DATABASE_VALUE, 1, create), RequestMemory.unbounded(),
@@ -105,22 +105,22 @@ class ShardNodeIT {
 
             assertThat(node.post("/database_exists", "{" + DB + "}").json().at("/params/exists").booleanValue()).isTrue();
             for (String path : List.of("/required_collection", "/create_database")) {
-                var refused = node.post(path, "{\"database_name\":\"docs\",\"collection_name\":\"articles\",\"drop_if_exists\":true}");
-                assertThat(refused.status()).as(path).isEqualTo(409);
-                assertThat(refused.text()).contains("http://door:7637");
+                var rejected = node.post(path, "{\"database_name\":\"docs\",\"collection_name\":\"articles\",\"drop_if_exists\":true}");
+                assertThat(rejected.status()).as(path).isEqualTo(409);
+                assertThat(rejected.text()).contains("http://door:7637");
             }
 
             var membership = node.context.getBean(NodeMembership.class);
-            Reading usual = Reading.usual();
-            membership.tellWhatIsRead(usual);
-            assertThat(usual.unconfirmed()).hasValueSatisfying(why -> assertThat(why).contains("only its local data of shard group sg0"));
-            assertThatThrownBy(() -> membership.tellWhatIsRead(new Reading(Reading.Consistency.STRONG, Reading.From.PRIMARY)))
+            ReadContext defaultRead = ReadContext.defaults();
+            membership.checkDirectRead(defaultRead);
+            assertThat(defaultRead.unconfirmed()).hasValueSatisfying(why -> assertThat(why).contains("only its local data of shard group sg0"));
+            assertThatThrownBy(() -> membership.checkDirectRead(new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY)))
                     .hasMessageContaining("read through its coordinator at http://door:7637");
         }
     }
 
     @Test
-    void theDataPathListensBesideIt() {
+    void servesGrpcOnItsOwnPort() {
         try (var node = RunningNode.start(directory)) {
             var channel = NettyChannelBuilder.forAddress("127.0.0.1", node.grpcPort()).usePlaintext().build();
             var probe = ShardGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS).probe(ProbeRequest.getDefaultInstance());
@@ -131,7 +131,7 @@ class ShardNodeIT {
     }
 
     @Test
-    void orNotAtAll() {
+    void grpcListenerCanBeDisabled() {
         try (var node = RunningNode.start(directory, Map.of("lynse.grpc.enabled", false), null)) {
             assertThat(node.context.getEnvironment().getProperty("lynse.grpc.local-port")).isNull();
             assertThat(node.get("/readyz").status()).isEqualTo(200);
@@ -139,34 +139,34 @@ class ShardNodeIT {
     }
 
     @Test
-    void aDirectoryInUseIsNamed() {
+    void reportsDirectoryInUse() {
         try (var node = RunningNode.start(directory)) {
             assertThat(node.get("/readyz").status()).isEqualTo(200);
             Throwable failed = catchThrowable(() -> RunningNode.start(directory));
-            assertThat(StartupFailure.explain(failed)).contains(directory.toString()).contains("in use").doesNotContain("\n");
+            assertThat(ShardStartupFailure.explain(failed)).contains(directory.toString()).contains("in use").doesNotContain("\n");
         }
     }
 
     @Test
-    void aDirectoryThatCannotBeOneIsNamed() throws IOException {
+    void reportsDataDirectoryThatIsAFile() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Throwable failed = catchThrowable(() -> RunningNode.start(file));
-        assertThat(StartupFailure.explain(failed)).contains(file.toString()).doesNotContain("\n");
+        assertThat(ShardStartupFailure.explain(failed)).contains(file.toString()).doesNotContain("\n");
     }
 
     @Test
-    void aTakenHttpPortIsNamed() throws IOException {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("server.port", taken.getLocalPort()), null));
-            assertThat(StartupFailure.explain(failed)).contains("port " + taken.getLocalPort() + " (HTTP)").contains("--port");
+    void reportsHttpPortInUse() throws IOException {
+        try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("server.port", occupied.getLocalPort()), null));
+            assertThat(ShardStartupFailure.explain(failed)).contains("port " + occupied.getLocalPort() + " (HTTP)").contains("--port");
         }
     }
 
     @Test
-    void aTakenGrpcPortIsNamedAndTheEngineIsClosed() throws IOException {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("lynse.grpc.port", taken.getLocalPort()), null));
-            assertThat(StartupFailure.explain(failed)).contains("cannot listen on gRPC port " + taken.getLocalPort()).contains("--port");
+    void reportsGrpcPortInUseAndClosesTheEngine() throws IOException {
+        try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("lynse.grpc.port", occupied.getLocalPort()), null));
+            assertThat(ShardStartupFailure.explain(failed)).contains("cannot listen on gRPC port " + occupied.getLocalPort()).contains("--port");
         }
         try (var node = RunningNode.start(directory)) {
             assertThat(node.get("/readyz").status()).as("the directory is free again").isEqualTo(200);
@@ -174,17 +174,17 @@ class ShardNodeIT {
     }
 
     @Test
-    void aDamagedFenceIsNamed() throws IOException {
+    void reportsCorruptMembershipFile() throws IOException {
         Path file = directory.resolve("membership");
         try (var node = RunningNode.start(directory)) {
-            fill(node);
+            addRows(node);
         }
         assertThat(file).exists();
         Files.writeString(file, "nonsense that is long enough to hold a head and the fixed part of it");
-        assertThatThrownBy(() -> RunningNode.start(directory)).satisfies(failed -> assertThat(StartupFailure.explain(failed)).contains(file.toString()));
+        assertThatThrownBy(() -> RunningNode.start(directory)).satisfies(failed -> assertThat(ShardStartupFailure.explain(failed)).contains(file.toString()));
     }
 
-    private static void fill(RunningNode node) {
+    private static void addRows(RunningNode node) {
         assertThat(node.post("/create_database", "{" + DB + "}").status()).isEqualTo(200);
         assertThat(node.post("/required_collection", COLLECTION + ",\"dim\":2}").status()).isEqualTo(200);
         var added = node.post("/add", COLLECTION + ",\"ids\":[\"one\",2],\"vectors\":[[1,0],[0,2]],\"fields\":[{\"n\":1},{}]}");

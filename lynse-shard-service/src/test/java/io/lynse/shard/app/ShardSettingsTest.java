@@ -17,77 +17,77 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 class ShardSettingsTest {
 
     @Test
-    void everythingButTheFolderHasADefault() {
-        ShardSettings settings = bound(Map.of("lynse.data-dir", "data"));
+    void hasDefaults() {
+        ShardSettings settings = bind(Map.of("lynse.data-dir", "data"));
 
         assertThat(settings).isEqualTo(new ShardSettings(Path.of("data"), false, null, null, true, true, null, null, null, null, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ZERO));
         assertThat(settings.engine().kernels()).isTrue();
         assertThat(settings.engine().warmUp()).isTrue();
-        assertThat(settings.engine().marks()).isNull();
+        assertThat(settings.engine().diskWatermarks()).isNull();
         assertThat(settings.engine().retention()).isEqualTo(RetentionLimits.DEFAULT);
     }
 
     @Test
-    void reachesTheEngine() {
-        ShardSettings settings = bound(Map.of(
+    void passesSettingsToTheEngine() {
+        ShardSettings settings = bind(Map.of(
                 "lynse.data-dir", "data/a", "lynse.kernels", "false", "lynse.warm-up", "false", "lynse.disk-soft-free", "2GB", "lynse.disk-hard-free", "1GB"));
 
         assertThat(settings.engine().directory()).isEqualTo(Path.of("data/a"));
         assertThat(settings.engine().kernels()).isFalse();
         assertThat(settings.engine().warmUp()).isFalse();
-        assertThat(settings.engine().marks()).isNotNull();
+        assertThat(settings.engine().diskWatermarks()).isNotNull();
     }
 
     @Test
-    void theLogIsKeptAsLongAsIsSaid() {
-        ShardSettings settings = bound(Map.of("lynse.log-follower-bytes", "512MB", "lynse.log-pin-age", "2h"));
+    void bindsLogRetention() {
+        ShardSettings settings = bind(Map.of("lynse.log-follower-bytes", "512MB", "lynse.log-pin-age", "2h"));
 
         assertThat(settings.engine().retention()).isEqualTo(new RetentionLimits(512 << 20, Duration.ofHours(2)));
-        assertThatThrownBy(() -> bound(Map.of("lynse.log-follower-bytes", "-1MB"))).rootCause().hasMessageContaining("lynse.log-follower-bytes");
-        assertThatThrownBy(() -> bound(Map.of("lynse.log-pin-age", "0s"))).rootCause().hasMessageContaining("lynse.log-pin-age");
+        assertThatThrownBy(() -> bind(Map.of("lynse.log-follower-bytes", "-1MB"))).rootCause().hasMessageContaining("lynse.log-follower-bytes");
+        assertThatThrownBy(() -> bind(Map.of("lynse.log-pin-age", "0s"))).rootCause().hasMessageContaining("lynse.log-pin-age");
     }
 
     @Test
-    void filesAreGivenAsFastAsIsSaid() {
-        assertThat(bound(Map.of()).catchUp()).isEqualTo(CatchUpSettings.DEFAULT);
-        assertThat(bound(Map.of("lynse.catch-up-mb-per-sec", "3")).catchUp().bytesPerSecond()).isEqualTo(3_000_000);
-        assertThatThrownBy(() -> bound(Map.of("lynse.catch-up-mb-per-sec", "0"))).rootCause().hasMessageContaining("lynse.catch-up-mb-per-sec");
+    void bindsSnapshotRate() {
+        assertThat(bind(Map.of()).catchUp()).isEqualTo(CatchUpSettings.DEFAULT);
+        assertThat(bind(Map.of("lynse.catch-up-mb-per-sec", "3")).catchUp().bytesPerSecond()).isEqualTo(3_000_000);
+        assertThatThrownBy(() -> bind(Map.of("lynse.catch-up-mb-per-sec", "0"))).rootCause().hasMessageContaining("lynse.catch-up-mb-per-sec");
     }
 
     @Test
-    void filesAreReadAgainAsFastAsIsSaid() {
-        assertThat(bound(Map.of("lynse.scrub-mb-per-sec", "3")).engine().scrubBytesPerSecond()).isEqualTo(3_000_000);
-        assertThat(bound(Map.of("lynse.scrub-mb-per-sec", "0")).engine().scrubBytesPerSecond()).isZero();
-        assertThatThrownBy(() -> bound(Map.of("lynse.scrub-mb-per-sec", "-1"))).rootCause().hasMessageContaining("lynse.scrub-mb-per-sec");
+    void bindsScrubRate() {
+        assertThat(bind(Map.of("lynse.scrub-mb-per-sec", "3")).engine().scrubBytesPerSecond()).isEqualTo(3_000_000);
+        assertThat(bind(Map.of("lynse.scrub-mb-per-sec", "0")).engine().scrubBytesPerSecond()).isZero();
+        assertThatThrownBy(() -> bind(Map.of("lynse.scrub-mb-per-sec", "-1"))).rootCause().hasMessageContaining("lynse.scrub-mb-per-sec");
     }
 
     @Test
-    void aReplicaIsWaitedForAsLongAsIsSaid() {
-        assertThat(bound(Map.of()).replication()).isEqualTo(MemberDriver.SETTINGS);
-        assertThat(bound(Map.of("lynse.replication-timeout", "3s")).replication().replicationTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThatThrownBy(() -> bound(Map.of("lynse.replication-timeout", "499ms"))).rootCause().hasMessageContaining("lynse.replication-timeout");
-        assertThatThrownBy(() -> bound(Map.of("lynse.replication-timeout", "11s"))).rootCause().hasMessageContaining("lynse.replication-timeout");
+    void bindsReplicationTimeout() {
+        assertThat(bind(Map.of()).replication()).isEqualTo(MemberDriver.SETTINGS);
+        assertThat(bind(Map.of("lynse.replication-timeout", "3s")).replication().replicationTimeout()).isEqualTo(Duration.ofSeconds(3));
+        assertThatThrownBy(() -> bind(Map.of("lynse.replication-timeout", "499ms"))).rootCause().hasMessageContaining("lynse.replication-timeout");
+        assertThatThrownBy(() -> bind(Map.of("lynse.replication-timeout", "11s"))).rootCause().hasMessageContaining("lynse.replication-timeout");
     }
 
     @Test
-    void rowsAreComparedAsOftenAsIsSaid() {
-        assertThat(bound(Map.of("lynse.checksum-interval", "5m")).checksumInterval()).isEqualTo(Duration.ofMinutes(5));
-        assertThatThrownBy(() -> bound(Map.of("lynse.checksum-interval", "0s"))).rootCause().hasMessageContaining("lynse.checksum-interval");
+    void bindsChecksumInterval() {
+        assertThat(bind(Map.of("lynse.checksum-interval", "5m")).checksumInterval()).isEqualTo(Duration.ofMinutes(5));
+        assertThatThrownBy(() -> bind(Map.of("lynse.checksum-interval", "0s"))).rootCause().hasMessageContaining("lynse.checksum-interval");
     }
 
     @Test
-    void aStoppedNodeWaitsAsLongAsIsSaid() {
-        assertThat(bound(Map.of("lynse.stop-wait", "30s")).stopWait()).isEqualTo(Duration.ofSeconds(30));
-        assertThatThrownBy(() -> bound(Map.of("lynse.stop-wait", "-1s"))).rootCause().hasMessageContaining("lynse.stop-wait");
+    void bindsStopWait() {
+        assertThat(bind(Map.of("lynse.stop-wait", "30s")).stopWait()).isEqualTo(Duration.ofSeconds(30));
+        assertThatThrownBy(() -> bind(Map.of("lynse.stop-wait", "-1s"))).rootCause().hasMessageContaining("lynse.stop-wait");
     }
 
     @Test
-    void oneWatermarkAloneIsRefused() {
-        assertThatThrownBy(() -> bound(Map.of("lynse.disk-soft-free", "2GB"))).isInstanceOf(BindException.class)
+    void rejectsOneWatermarkWithoutTheOther() {
+        assertThatThrownBy(() -> bind(Map.of("lynse.disk-soft-free", "2GB"))).isInstanceOf(BindException.class)
                 .rootCause().hasMessageContaining("must be set together");
     }
 
-    private static ShardSettings bound(Map<String, String> properties) {
+    private static ShardSettings bind(Map<String, String> properties) {
         return new Binder(new MapConfigurationPropertySource(properties)).bindOrCreate("lynse", ShardSettings.class);
     }
 }

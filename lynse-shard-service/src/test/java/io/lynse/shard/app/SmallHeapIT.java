@@ -60,7 +60,7 @@ class SmallHeapIT {
     }
 
     @AfterEach
-    void nothingIsHeldAndNothingBroke() throws Exception {
+    void assertMemoryReleasedAndNoErrors() throws Exception {
         await().atMost(Duration.ofMinutes(2)).until(() -> text(get("/metrics")),
                 metrics -> metrics.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0") && metrics.contains("lynse_request_memory_bytes{kind=\"off_heap\"} 0.0"));
         assertThat(node.isAlive()).isTrue();
@@ -69,35 +69,35 @@ class SmallHeapIT {
     }
 
     @Test
-    void takesABodyLargerThanTheHeapAndHasItAfterAKill() throws Exception {
+    void bodyLargerThanHeapIsAcceptedAndSurvivesKill() throws Exception {
         createCollection("large");
         assertStatus(bulk("large"), 200);
         node.kill();
         launch();
-        assertThat(text(json("/collection_shape", named("large") + "}"))).contains("[" + ROWS + "," + DIMENSION + "]");
+        assertThat(text(json("/collection_shape", bodyPrefix("large") + "}"))).contains("[" + ROWS + "," + DIMENSION + "]");
     }
 
     @Test
-    void manyAtOnceAreDoneOrRefusedAndCountExactly() throws Exception {
+    void concurrentLargeWritesSucceedOrAreRejectedAtomically() throws Exception {
         createCollection("many");
         int done = 0;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var answers = new ArrayList<Future<HttpResponse<InputStream>>>();
-            for (int i = 0; i < 4; i++) answers.add(threads.submit(() -> bulk("many")));
-            for (var answer : answers) {
-                assertThat(answer.get().statusCode()).isIn(200, 429);
-                if (answer.get().statusCode() == 200) done++;
+            var responses = new ArrayList<Future<HttpResponse<InputStream>>>();
+            for (int i = 0; i < 4; i++) responses.add(threads.submit(() -> bulk("many")));
+            for (var response : responses) {
+                assertThat(response.get().statusCode()).isIn(200, 429);
+                if (response.get().statusCode() == 200) done++;
             }
         }
         assertThat(done).isPositive();
-        assertThat(text(json("/collection_shape", named("many") + "}"))).contains("[" + done * ROWS + "," + DIMENSION + "]");
+        assertThat(text(json("/collection_shape", bodyPrefix("many") + "}"))).contains("[" + done * ROWS + "," + DIMENSION + "]");
     }
 
     @Test
-    void takesJsonFarLargerThanItsShareOfTheHeap() throws Exception {
+    void acceptsJsonLargerThanItsHeapBudget() throws Exception {
         createCollection("json");
         String row = "[" + "0.25,".repeat(DIMENSION - 1) + "0.5]";
-        var body = new StringBuilder(named("json")).append(",\"ids\":[0");
+        var body = new StringBuilder(bodyPrefix("json")).append(",\"ids\":[0");
         int rows = 8_000; // 41 MB of text, 33 MB of vectors
         for (int i = 1; i < rows; i++) body.append(',').append(i);
         body.append("],\"fields\":[");
@@ -109,42 +109,42 @@ class SmallHeapIT {
 
     /** The fields of memtable rows are on the heap, so a batch with this much field data must be applied in parts. */
     @Test
-    void takesFieldsThatWouldFillTheHeap() throws Exception {
+    void acceptsFieldsThatWouldFillTheHeap() throws Exception {
         createCollection("fields");
         int rows = 20_000; // 80 MB of text
         String vector = "[1" + ",0".repeat(DIMENSION - 1) + "]";
-        var body = new StringBuilder(named("fields")).append(",\"ids\":[0");
+        var body = new StringBuilder(bodyPrefix("fields")).append(",\"ids\":[0");
         for (int i = 1; i < rows; i++) body.append(',').append(i);
         body.append("],\"fields\":[");
         for (int i = 0; i < rows; i++) body.append(i == 0 ? "" : ",").append("{\"text\":\"").append("x".repeat(4_000)).append("\"}");
         body.append("],\"vectors\":[").append(vector);
         for (int i = 1; i < rows; i++) body.append(',').append(vector);
         assertStatus(json("/add", body.append("]}").toString()), 200);
-        assertThat(text(json("/collection_shape", named("fields") + "}"))).contains("[" + rows + "," + DIMENSION + "]");
+        assertThat(text(json("/collection_shape", bodyPrefix("fields") + "}"))).contains("[" + rows + "," + DIMENSION + "]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {
         "/delete ,\"ids\":[%s7]}", "/delete ,\"ids\":[1],\"other\":[%s7]}", "/search ,\"vector\":[%s7]}", "/add ,\"ids\":[%s7],\"vectors\":[[1]]}",
         "/batch_search ,\"vectors\":[[%s7]]}", "/query ,\"filter_ids\":[%s7]}"})
-    void numbersThatWouldFillTheHeapAreRefused(String request) throws Exception {
+    void rejectsNumberArraysThatWouldFillTheHeap(String request) throws Exception {
         createCollection("c");
         String[] parts = request.split(" ", 2);
-        HttpResponse<InputStream> answer = json(parts[0], named("c") + parts[1].formatted("7,".repeat(20_000_000)));
-        assertThat(answer.statusCode()).as(text(answer)).isEqualTo(413);
+        HttpResponse<InputStream> response = json(parts[0], bodyPrefix("c") + parts[1].formatted("7,".repeat(20_000_000)));
+        assertThat(response.statusCode()).as(text(response)).isEqualTo(413);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/delete ,\"ids\":[\"%s\"]}", "/add ,\"ids\":[\"%s\"]}", "/add ,\"fields\":[{\"a\":\"%s\"}]}", "/updata_description ,\"description\":\"%s\"}"})
-    void aTextThatWouldFillTheHeapIsRefused(String request) throws Exception {
+    void rejectsStringThatWouldFillTheHeap(String request) throws Exception {
         createCollection("c");
         String[] parts = request.split(" ", 2);
-        HttpResponse<InputStream> answer = json(parts[0], named("c") + parts[1].formatted("x".repeat(40_000_000)));
-        assertThat(answer.statusCode()).as(parts[0] + text(answer)).isIn(413, 404);
+        HttpResponse<InputStream> response = json(parts[0], bodyPrefix("c") + parts[1].formatted("x".repeat(40_000_000)));
+        assertThat(response.statusCode()).as(parts[0] + text(response)).isIn(413, 404);
     }
 
     @Test
-    void manyQueriesAreAnsweredInBlocksAndTooManyHitsRefused() throws Exception {
+    void runsLargeBatchInBlocksAndRejectsTooManyHits() throws Exception {
         createCollection("queries");
         assertStatus(post("/bulk_add_binary?" + query("queries", 2_000), BodyPublishers.ofByteArray(VECTORS, 0, 2_000 * DIMENSION * Float.BYTES)), 200);
         BodyPublisher queries = BodyPublishers.ofByteArray(VECTORS, 0, 10_000 * DIMENSION * Float.BYTES);
@@ -154,33 +154,33 @@ class SmallHeapIT {
     }
 
     @Test
-    void aGraphBeyondTheHeapIsRefusedWithTheReasonAndASmallerOneIsBuilt() throws Exception {
+    void rejectsGraphLargerThanHeapAndBuildsSmallerOne() throws Exception {
         createCollection("graph");
         assertStatus(post("/bulk_add_binary?" + query("graph", 6_000), BodyPublishers.ofByteArray(VECTORS, 0, 6_000 * DIMENSION * Float.BYTES)), 200);
-        HttpResponse<InputStream> refused = json("/build_index", named("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
-        assertThat(text(refused)).contains("index not built; searches remain exact: a graph of 6000 rows needs about", "-Xmx");
-        assertThat(refused.statusCode()).isEqualTo(409);
+        HttpResponse<InputStream> rejected = json("/build_index", bodyPrefix("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
+        assertThat(text(rejected)).contains("index not built; searches remain exact: a graph of 6000 rows needs about", "-Xmx");
+        assertThat(rejected.statusCode()).isEqualTo(409);
         String labels = "collection=\"graph\",database=\"d\"";
         String problem = "lynse_index_problem{cause=\"heap\"," + labels + "} 1.0";
         assertThat(text(get("/metrics"))).contains("lynse_index_state{" + labels + ",state=\"failed\"} 1.0", problem);
-        assertStatus(json("/build_index", named("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":8,\"ef_construction\":8}}"), 200);
+        assertStatus(json("/build_index", bodyPrefix("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":8,\"ef_construction\":8}}"), 200);
         assertThat(text(get("/metrics"))).contains("lynse_index_state{" + labels + ",state=\"ready\"} 1.0").doesNotContain(problem);
     }
 
     @Test
-    void answersLargerThanTheHeapAreSentWhileTheyAreMade() throws Exception {
+    void streamsResponsesLargerThanTheHeap() throws Exception {
         createCollection("read");
         assertStatus(bulk("read"), 200);
-        HttpResponse<InputStream> answer = json("/query_vectors", named("read") + "}");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        try (InputStream body = answer.body()) {
+        HttpResponse<InputStream> response = json("/query_vectors", bodyPrefix("read") + "}");
+        assertThat(response.statusCode()).isEqualTo(200);
+        try (InputStream body = response.body()) {
             assertThat(body.transferTo(java.io.OutputStream.nullOutputStream())).isGreaterThan((long) ROWS * DIMENSION * 3);
         }
     }
 
     private void createCollection(String name) throws Exception {
         assertStatus(json("/create_database", "{\"database_name\":\"d\"}"), 200);
-        assertStatus(json("/required_collection", named(name) + ",\"dim\":" + DIMENSION + ",\"drop_if_exists\":true}"), 200);
+        assertStatus(json("/required_collection", bodyPrefix(name) + ",\"dim\":" + DIMENSION + ",\"drop_if_exists\":true}"), 200);
     }
 
     private HttpResponse<InputStream> bulk(String collection) throws Exception {
@@ -191,7 +191,7 @@ class SmallHeapIT {
         return "database_name=d&collection_name=" + collection + "&dim=" + DIMENSION + "&n_vectors=" + rows;
     }
 
-    private static String named(String collection) {
+    private static String bodyPrefix(String collection) {
         return "{\"database_name\":\"d\",\"collection_name\":\"" + collection + "\"";
     }
 
@@ -211,16 +211,16 @@ class SmallHeapIT {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).timeout(Duration.ofMinutes(5));
     }
 
-    private static void assertStatus(HttpResponse<InputStream> answer, int status) throws IOException {
-        try (InputStream body = answer.body()) {
-            if (answer.statusCode() != status) assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8)).as("status %d", answer.statusCode()).isEmpty();
+    private static void assertStatus(HttpResponse<InputStream> response, int status) throws IOException {
+        try (InputStream body = response.body()) {
+            if (response.statusCode() != status) assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8)).as("status %d", response.statusCode()).isEmpty();
             body.transferTo(java.io.OutputStream.nullOutputStream());
         }
-        assertThat(answer.statusCode()).isEqualTo(status);
+        assertThat(response.statusCode()).isEqualTo(status);
     }
 
-    private static String text(HttpResponse<InputStream> answer) throws IOException {
-        try (InputStream body = answer.body()) {
+    private static String text(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -21,7 +21,7 @@ import io.lynse.model.IndexMode;
 import io.lynse.model.IndexParameter;
 import io.lynse.model.IndexParameters;
 import io.lynse.model.Query;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
@@ -61,8 +61,8 @@ class EngineDatabasesIT {
     @BeforeEach
     void open() throws IOException {
         open(System.currentTimeMillis(), CollectionLimits.NONE);
-        backend.catalog().createDatabase("docs", false, soon());
-        backend.catalog().openCollection(NAME, SPEC, false, soon());
+        backend.catalog().createDatabase("docs", false, deadline());
+        backend.catalog().openCollection(NAME, SPEC, false, deadline());
     }
 
     @AfterEach
@@ -71,16 +71,16 @@ class EngineDatabasesIT {
     }
 
     @Test
-    void generatedIdsFollowEveryRowThatEverWas() {
+    void generatedIdsStartAboveEveryEarlierRow() {
         add(Ids.of(List.of(RowId.of("first"), RowId.of("second"))), 2);
-        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, null, 2), null, RequestMemory.unbounded(), soon()).toList()).containsExactly(RowId.of(2), RowId.of(3));
+        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, null, 2), null, RequestMemory.unbounded(), deadline()).toList()).containsExactly(RowId.of(2), RowId.of(3));
         assertThat(head().ids().toList()).containsExactly(RowId.of("first"), RowId.of("second"), RowId.of(2), RowId.of(3));
         add(Ids.of(100), 1);
-        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, null, 1), null, RequestMemory.unbounded(), soon()).toList()).containsExactly(RowId.of(101));
+        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, null, 1), null, RequestMemory.unbounded(), deadline()).toList()).containsExactly(RowId.of(101));
     }
 
     @Test
-    void theOrderOfInsertsOutlivesAWallClockThatGoesBack() throws IOException {
+    void insertOrderSurvivesBackwardClockJump() throws IOException {
         add(Ids.of(9), 1);
         engine.close();
         open(1, CollectionLimits.NONE);
@@ -89,57 +89,57 @@ class EngineDatabasesIT {
     }
 
     @Test
-    void aCollectionThatTwoClientsCreateAtOnceIsOne() throws Exception {
+    void concurrentCreatesYieldOneCollection() throws Exception {
         var name = new CollectionName("docs", "raced");
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Callable<CollectionInfo>> both = List.of(
-                    () -> backend.catalog().openCollection(name, SPEC, false, soon()),
-                    () -> backend.catalog().openCollection(name, SPEC, false, soon()),
-                    () -> backend.catalog().openCollection(name, SPEC, false, soon()));
-            var ids = clients.invokeAll(both).stream().map(opened -> opened.resultNow().id()).collect(Collectors.toSet());
+            List<Callable<CollectionInfo>> calls = List.of(
+                    () -> backend.catalog().openCollection(name, SPEC, false, deadline()),
+                    () -> backend.catalog().openCollection(name, SPEC, false, deadline()),
+                    () -> backend.catalog().openCollection(name, SPEC, false, deadline()));
+            var ids = clients.invokeAll(calls).stream().map(opened -> opened.resultNow().id()).collect(Collectors.toSet());
             assertThat(ids).hasSize(1);
         }
     }
 
     @Test
-    void anotherElementTypeIsRefusedAndTheStoredDimensionWins() {
-        backend.catalog().openCollection(new CollectionName("docs", "half"), new CollectionSpec(3, ElementType.FLOAT16, "d"), false, soon());
-        assertThat(backend.catalog().openCollection(new CollectionName("docs", "half"), new CollectionSpec(7, ElementType.FLOAT16, "e"), false, soon()))
+    void openRejectsOtherElementTypeAndKeepsStoredDimension() {
+        backend.catalog().openCollection(new CollectionName("docs", "half"), new CollectionSpec(3, ElementType.FLOAT16, "d"), false, deadline());
+        assertThat(backend.catalog().openCollection(new CollectionName("docs", "half"), new CollectionSpec(7, ElementType.FLOAT16, "e"), false, deadline()))
                 .satisfies(stored -> assertThat(stored.dimension()).isEqualTo(3))
                 .satisfies(stored -> assertThat(stored.description()).isEqualTo("d"));
-        assertRefused("dtype float16 does not match requested dtype float32", () -> backend.catalog().openCollection(new CollectionName("docs", "half"), SPEC, false, soon()));
+        assertRejected("dtype float16 does not match requested dtype float32", () -> backend.catalog().openCollection(new CollectionName("docs", "half"), SPEC, false, deadline()));
     }
 
     @Test
-    void aDroppedNameComesBackEmpty() {
+    void recreatedCollectionIsEmpty() {
         add(Ids.of(1), 1);
         long before = backend.catalog().describeCollection(NAME).id().value();
-        backend.catalog().openCollection(NAME, SPEC, true, soon());
+        backend.catalog().openCollection(NAME, SPEC, true, deadline());
         assertThat(backend.catalog().describeCollection(NAME).id().value()).isGreaterThan(before);
-        assertThat(backend.reads().stats(NAME, false, Reading.usual(), soon()).rows()).isZero();
+        assertThat(backend.reads().stats(NAME, false, ReadContext.defaults(), deadline()).rows()).isZero();
 
-        backend.catalog().createDatabase("docs", true, soon());
+        backend.catalog().createDatabase("docs", true, deadline());
         assertThat(backend.catalog().listCollections("docs")).isEmpty();
     }
 
     @Test
-    void whatHasNoPossibleSuccessorIsNotDropped() {
+    void invalidReplacementDoesNotDropCollection() {
         add(Ids.of(1), 1);
-        assertRefused("dim must be at most 16384", () -> backend.catalog().openCollection(NAME, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, soon()));
-        assertThat(backend.reads().stats(NAME, false, Reading.usual(), soon()).rows()).isOne();
+        assertRejected("dim must be at most 16384", () -> backend.catalog().openCollection(NAME, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, deadline()));
+        assertThat(backend.reads().stats(NAME, false, ReadContext.defaults(), deadline()).rows()).isOne();
     }
 
     @Test
-    void whatIsMissingIsNamed() {
+    void notFoundErrorsNameTheMissingObject() {
         assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().listCollections("nope"));
-        assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().openCollection(new CollectionName("nope", "c"), SPEC, false, soon()));
+        assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().openCollection(new CollectionName("nope", "c"), SPEC, false, deadline()));
         assertError(new LynseError.NotFound("database", "nope"), () -> backend.catalog().collectionExists(new CollectionName("nope", "c")));
-        assertError(new LynseError.NotFound("collection", "nope"), () -> backend.reads().stats(new CollectionName("docs", "nope"), false, Reading.usual(), soon()));
-        backend.catalog().dropCollection(new CollectionName("docs", "nope"), soon());
-        backend.catalog().dropDatabase("nope", soon());
+        assertError(new LynseError.NotFound("collection", "nope"), () -> backend.reads().stats(new CollectionName("docs", "nope"), false, ReadContext.defaults(), deadline()));
+        backend.catalog().dropCollection(new CollectionName("docs", "nope"), deadline());
+        backend.catalog().dropDatabase("nope", deadline());
 
         add(Ids.of(1, 2), 2);
-        assertRefused("external id 9 does not exist", () -> read(Ids.of(1, 1, 9)));
+        assertRejected("external id 9 does not exist", () -> read(Ids.of(1, 1, 9)));
         assertThat(read(Ids.of(2, 1)).ids().toList()).containsExactly(RowId.of(2), RowId.of(1));
     }
 
@@ -147,28 +147,28 @@ class EngineDatabasesIT {
     void badBatchesLeaveNoEntry() {
         add(Ids.of(1), 1);
         long before = engine.lastLsn().value();
-        assertRefused("not finite", () -> backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, Float.NaN}), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), soon()));
+        assertRejected("not finite", () -> backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, Float.NaN}), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), deadline()));
         assertThat(engine.lastLsn().value()).isEqualTo(before);
-        assertRefused("external id 1 already exists", () -> add(Ids.of(2, 1), 2));
-        assertRefused("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[3]), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), soon()));
-        assertThat(backend.reads().stats(NAME, false, Reading.usual(), soon()).rows()).isEqualTo(1);
+        assertRejected("external id 1 already exists", () -> add(Ids.of(2, 1), 2));
+        assertRejected("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(new float[3]), Ids.of(2), FieldBlock.NONE, new int[] {0}), null, RequestMemory.unbounded(), deadline()));
+        assertThat(backend.reads().stats(NAME, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(1);
     }
 
     @Test
-    void anApproximateIndexWantsRows() {
+    void approximateIndexRequiresRows() {
         IndexMode hnsw = IndexMode.parse("HNSW-L2").orElseThrow();
-        assertError(new LynseError.EmptyCollection("articles"), () -> backend.maintenance().setIndex(NAME, hnsw, IndexParameters.NONE, soon()));
+        assertError(new LynseError.EmptyCollection("articles"), () -> backend.maintenance().setIndex(NAME, hnsw, IndexParameters.NONE, deadline()));
         add(Ids.of(1), 1);
-        backend.maintenance().setIndex(NAME, hnsw, new IndexParameters(Map.of(IndexParameter.M, 16)), soon());
+        backend.maintenance().setIndex(NAME, hnsw, new IndexParameters(Map.of(IndexParameter.M, 16)), deadline());
         assertThat(backend.catalog().describeCollection(NAME).indexMode()).isEqualTo(hnsw);
-        backend.maintenance().setIndex(NAME, null, IndexParameters.NONE, soon());
+        backend.maintenance().setIndex(NAME, null, IndexParameters.NONE, deadline());
         assertThat(backend.catalog().describeCollection(NAME).indexMode()).isNull();
     }
 
     @Test
     void anIndexIsBuiltWhenTheCallReturns() {
         add(Ids.range(0, 3_000), 3_000);
-        backend.maintenance().setIndex(NAME, IndexMode.parse("HNSW-COS").orElseThrow(), IndexParameters.NONE, soon());
+        backend.maintenance().setIndex(NAME, IndexMode.parse("HNSW-COS").orElseThrow(), IndexParameters.NONE, deadline());
         IndexState state = engine.indexState(backend.catalog().describeCollection(NAME).id());
         assertThat(state).isEqualTo(new IndexState(IndexState.Phase.READY, 3_000, 3_000, null));
         assertThat(engine.indexBuilds().completed()).isEqualTo(1);
@@ -177,28 +177,28 @@ class EngineDatabasesIT {
     @Test
     void deletedRowsAreNotFoundUntilTheyAreRestored() {
         add(Ids.of(1, 2), 2);
-        backend.writes().setDeleted(NAME, Ids.of(1, 77), true, null, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1, 77), true, null, deadline());
         assertThat(search()).containsExactly(RowId.of(2));
-        backend.writes().setDeleted(NAME, Ids.of(1), false, null, soon());
+        backend.writes().setDeleted(NAME, Ids.of(1), false, null, deadline());
         assertThat(new HashSet<>(search())).containsExactlyInAnyOrder(RowId.of(1), RowId.of(2));
-        backend.writes().setDeleted(NAME, Ids.of(1), true, null, soon());
-        assertThat(backend.maintenance().compact(NAME, soon())).isEqualTo(1);
+        backend.writes().setDeleted(NAME, Ids.of(1), true, null, deadline());
+        assertThat(backend.maintenance().compact(NAME, deadline())).isEqualTo(1);
         add(Ids.of(1), 1);
         assertThat(head().ids().toList()).containsExactly(RowId.of(2), RowId.of(1));
     }
 
     @Test
-    void aFullCollectionStillTakesUpsertsOfWhatItHas() throws IOException {
+    void fullCollectionAcceptsUpsertsOfExistingRows() throws IOException {
         add(Ids.of(1, 2), 2);
         engine.close();
         open(System.currentTimeMillis(), new CollectionLimits(3, 0));
-        assertRefused("collection vector count 4 would exceed server max_collection_vectors 3", () -> add(Ids.of(3, 4), 2));
+        assertRejected("collection vector count 4 would exceed server max_collection_vectors 3", () -> add(Ids.of(3, 4), 2));
         add(Ids.of(3), 1);
-        backend.writes().write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 3), 3), null, RequestMemory.unbounded(), soon());
-        assertRefused("collection vector count 4", () -> backend.writes().write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 4), 3), null, RequestMemory.unbounded(), soon()));
+        backend.writes().write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 3), 3), null, RequestMemory.unbounded(), deadline());
+        assertRejected("collection vector count 4", () -> backend.writes().write(NAME, batch(WriteKind.UPSERT, Ids.of(1, 2, 4), 3), null, RequestMemory.unbounded(), deadline()));
         engine.close();
         open(System.currentTimeMillis(), new CollectionLimits(0, 31));
-        assertRefused("collection vector bytes 32 would exceed server max_collection_vector_bytes 31", () -> add(Ids.of(4), 1));
+        assertRejected("collection vector bytes 32 would exceed server max_collection_vector_bytes 31", () -> add(Ids.of(4), 1));
     }
 
     private void open(long wallMillis, CollectionLimits limits) throws IOException {
@@ -208,7 +208,7 @@ class EngineDatabasesIT {
     }
 
     private void add(Ids ids, int count) {
-        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, ids, count), null, RequestMemory.unbounded(), soon()).toList()).isEqualTo(ids.toList());
+        assertThat(backend.writes().write(NAME, batch(WriteKind.ADD, ids, count), null, RequestMemory.unbounded(), deadline()).toList()).isEqualTo(ids.toList());
     }
 
     private static RowBatch batch(WriteKind kind, @Nullable Ids ids, int count) {
@@ -217,29 +217,29 @@ class EngineDatabasesIT {
     }
 
     private Rows head() {
-        return backend.reads().read(NAME, new RowSelection.Head(10), true, true, RequestMemory.unbounded(), Reading.usual(), soon());
+        return backend.reads().read(NAME, new RowSelection.Head(10), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
     }
 
     private Rows read(Ids ids) {
-        return backend.reads().read(NAME, new RowSelection.ById(ids), true, true, RequestMemory.unbounded(), Reading.usual(), soon());
+        return backend.reads().read(NAME, new RowSelection.ById(ids), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
     }
 
     private List<RowId> search() {
-        return backend.search().search(NAME, new Query(new float[] {1, 1}, new Query.Options(10, false, 0)), RequestMemory.unbounded(), Reading.usual(), soon()).hits().ids().toList();
+        return backend.search().search(NAME, new Query(new float[] {1, 1}, new Query.Options(10, false, 0)), RequestMemory.unbounded(), ReadContext.defaults(), deadline()).hits().ids().toList();
     }
 
-    private static Deadline soon() {
+    private static Deadline deadline() {
         return Deadline.after(Duration.ofMinutes(1));
     }
 
-    private static void assertRefused(String reason, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, refused -> {
-            assertThat(refused.error()).isInstanceOf(LynseError.InvalidArgument.class);
-            assertThat(refused.error().message()).contains(reason);
+    private static void assertRejected(String reason, ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, thrown -> {
+            assertThat(thrown.error()).isInstanceOf(LynseError.InvalidArgument.class);
+            assertThat(thrown.error().message()).contains(reason);
         });
     }
 
     private static void assertError(LynseError error, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isEqualTo(error));
+        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isEqualTo(error));
     }
 }

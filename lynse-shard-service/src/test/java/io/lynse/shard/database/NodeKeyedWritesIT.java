@@ -16,7 +16,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.HybridClock;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
-import io.lynse.model.Reading;
+import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
@@ -43,7 +43,7 @@ class NodeKeyedWritesIT {
 
     private static final CollectionName NAME = new CollectionName("docs", "articles");
     private static final IdempotencyKey KEY = new IdempotencyKey("the first");
-    private static final CollectionLimits THREE = new CollectionLimits(3, 0);
+    private static final CollectionLimits THREE_ROWS_MAX = new CollectionLimits(3, 0);
 
     @TempDir
     Path directory;
@@ -54,8 +54,8 @@ class NodeKeyedWritesIT {
     @BeforeEach
     void create() throws IOException {
         open(CollectionLimits.NONE);
-        backend.catalog().createDatabase("docs", false, soon());
-        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), false, soon());
+        backend.catalog().createDatabase("docs", false, deadline());
+        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), false, deadline());
     }
 
     @AfterEach
@@ -64,7 +64,7 @@ class NodeKeyedWritesIT {
     }
 
     @Test
-    void aRepeatIsAnsweredWithTheFirstIdsAlsoAfterARestart() throws IOException {
+    void retryReturnsOriginalIdsAcrossRestart() throws IOException {
         assertThat(write(null, 2, KEY)).isEqualTo(Ids.range(0, 2));
         assertThat(write(null, 2, null)).isEqualTo(Ids.range(2, 2));
         assertThat(write(null, 2, KEY)).isEqualTo(Ids.range(0, 2));
@@ -76,70 +76,70 @@ class NodeKeyedWritesIT {
     }
 
     @Test
-    void duplicatesAtTheSameTimeAreOneWrite() throws Exception {
+    void concurrentDuplicatesAreAppliedOnce() throws Exception {
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int round = 0; round < 20; round++) {
                 var key = new IdempotencyKey("round " + round);
                 Ids expected = Ids.range(3L * round, 3);
                 Callable<Ids> client = () -> write(null, 3, key);
-                for (Future<Ids> answer : clients.invokeAll(Collections.nCopies(8, client))) assertThat(answer.resultNow()).isEqualTo(expected);
+                for (Future<Ids> result : clients.invokeAll(Collections.nCopies(8, client))) assertThat(result.resultNow()).isEqualTo(expected);
             }
         }
         assertThat(rows()).isEqualTo(60);
     }
 
     @Test
-    void anotherRequestUnderTheKeyIsRefusedAlsoAfterARestart() throws IOException {
+    void rejectsReusedKeyAcrossRestart() throws IOException {
         write(Ids.of(1, 2), 2, KEY);
         for (int i = 0; i < 2; i++) {
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(1, 3), 2, KEY));
             assertError(new LynseError.KeyReused(), () -> write(null, 2, KEY));
-            assertError(new LynseError.KeyReused(), () -> backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, soon()));
+            assertError(new LynseError.KeyReused(), () -> backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline()));
             reopen(CollectionLimits.NONE);
         }
         assertThat(rows()).isEqualTo(2);
     }
 
     @Test
-    void aRefusalDecidedByWhatIsStoredIsRememberedAndAMistakeOfTheCallerTakesNoKey() {
+    void applyRejectionIsCachedButValidationErrorDoesNotUseTheKey() {
         write(Ids.of(1), 1, null);
-        assertRefused("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
-        backend.writes().setDeleted(NAME, Ids.of(1), true, null, soon());
-        backend.maintenance().compact(NAME, soon());
-        assertRefused("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
+        assertRejected("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
+        backend.writes().setDeleted(NAME, Ids.of(1), true, null, deadline());
+        backend.maintenance().compact(NAME, deadline());
+        assertRejected("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
         var broken = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {Float.NaN, 1}), Ids.of(5), FieldBlock.NONE);
         var longer = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2, 3}), Ids.of(5), FieldBlock.NONE);
         var other = new IdempotencyKey("other");
-        assertRefused("not finite", () -> backend.writes().write(NAME, broken, other, RequestMemory.unbounded(), soon()));
-        assertRefused("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, longer, other, RequestMemory.unbounded(), soon()));
-        assertRefused("duplicate external id 5", () -> write(Ids.of(5, 5), 2, other));
+        assertRejected("not finite", () -> backend.writes().write(NAME, broken, other, RequestMemory.unbounded(), deadline()));
+        assertRejected("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, longer, other, RequestMemory.unbounded(), deadline()));
+        assertRejected("duplicate external id 5", () -> write(Ids.of(5, 5), 2, other));
         assertThat(write(Ids.of(5), 1, other)).isEqualTo(Ids.of(5));
     }
 
     @Test
-    void aLimitThatTheFirstReachedDoesNotRefuseItsRepeat() throws IOException {
-        reopen(THREE);
+    void retryIsNotRejectedByLimitThatTheOriginalReached() throws IOException {
+        reopen(THREE_ROWS_MAX);
         assertThat(write(null, 3, KEY)).isEqualTo(Ids.range(0, 3));
         assertThat(write(null, 3, KEY)).isEqualTo(Ids.range(0, 3));
-        assertRefused("collection vector count", () -> write(null, 1, new IdempotencyKey("one more")));
+        assertRejected("collection vector count", () -> write(null, 1, new IdempotencyKey("one more")));
         assertError(new LynseError.KeyReused(), () -> write(null, 2, KEY));
     }
 
     @Test
-    void aCollectionOfTheSameNameDoesNotKnowTheKeysOfTheOneBefore() {
+    void recreatedCollectionDoesNotInheritKeys() {
         write(Ids.of(1), 1, KEY);
-        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), true, soon());
+        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), true, deadline());
         assertThat(write(Ids.of(2), 1, KEY)).isEqualTo(Ids.of(2));
         assertThat(rows()).isEqualTo(1);
     }
 
     @Test
-    void aLateRepeatDoesNotUndoWhatCameAfter() {
+    void lateRetryDoesNotUndoLaterWrites() {
         write(Ids.of(1), 1, null);
-        backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, soon());
-        backend.writes().setDeleted(NAME, Ids.of(1), false, null, soon());
-        backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, soon());
-        assertThat(backend.reads().read(NAME, new RowSelection.Deleted(), false, false, RequestMemory.unbounded(), Reading.usual(), soon()).size()).isZero();
+        backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline());
+        backend.writes().setDeleted(NAME, Ids.of(1), false, null, deadline());
+        backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline());
+        assertThat(backend.reads().read(NAME, new RowSelection.Deleted(), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).size()).isZero();
     }
 
     private void reopen(CollectionLimits limits) throws IOException {
@@ -155,23 +155,23 @@ class NodeKeyedWritesIT {
 
     private Ids write(@Nullable Ids ids, int count, @Nullable IdempotencyKey key) {
         float[][] vectors = IntStream.range(0, count).mapToObj(row -> new float[] {row, 1}).toArray(float[][]::new);
-        return backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.NONE), key, RequestMemory.unbounded(), soon());
+        return backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.NONE), key, RequestMemory.unbounded(), deadline());
     }
 
     private long rows() {
-        return backend.reads().stats(NAME, false, Reading.usual(), soon()).rows();
+        return backend.reads().stats(NAME, false, ReadContext.defaults(), deadline()).rows();
     }
 
-    private static Deadline soon() {
+    private static Deadline deadline() {
         return Deadline.after(Duration.ofSeconds(20));
     }
 
-    private static void assertRefused(String reason, ThrowingCallable call) {
-        assertThatThrownBy(call).hasMessageContaining(reason).isInstanceOfSatisfying(LynseException.class, refused ->
-                assertThat(refused.error()).isInstanceOf(LynseError.InvalidArgument.class));
+    private static void assertRejected(String reason, ThrowingCallable call) {
+        assertThatThrownBy(call).hasMessageContaining(reason).isInstanceOfSatisfying(LynseException.class, thrown ->
+                assertThat(thrown.error()).isInstanceOf(LynseError.InvalidArgument.class));
     }
 
     private static void assertError(LynseError error, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isEqualTo(error));
+        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isEqualTo(error));
     }
 }

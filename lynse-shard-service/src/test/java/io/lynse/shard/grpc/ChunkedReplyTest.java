@@ -32,12 +32,12 @@ class ChunkedReplyTest {
         private Runnable onReady = () -> {};
         private Runnable onCancel = () -> {};
 
-        void takes(int more) {
+        void grantWindow(int more) {
             window.addAndGet(more);
             onReady.run();
         }
 
-        void goesAway() {
+        void disconnect() {
             cancelled = true;
             onCancel.run();
         }
@@ -92,27 +92,27 @@ class ChunkedReplyTest {
     }
 
     // 2.5 MiB: three chunks.
-    private static final Chunk ANSWER = Chunk.newBuilder().setData(ByteString.copyFrom(new byte[5 << 19])).build();
+    private static final Chunk RESPONSE = Chunk.newBuilder().setData(ByteString.copyFrom(new byte[5 << 19])).build();
 
     @Test
-    void sendsOnlyWhatTheCallerTakes() throws Exception {
+    void respectsFlowControl() throws Exception {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(ANSWER));
-            caller.takes(1);
+            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(RESPONSE));
+            caller.grantWindow(1);
             await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
             assertThat(caller.completed).isFalse();
-            caller.takes(2);
+            caller.grantWindow(2);
             await().atMost(TIMEOUT).until(() -> caller.completed);
         }
         assertThat(caller.sent).allSatisfy(chunk -> assertThat(chunk.getData().size()).isLessThanOrEqualTo(1 << 20));
         ByteString joined = caller.sent.stream().map(Chunk::getData).reduce(ByteString.EMPTY, ByteString::concat);
-        assertThat(Chunk.parseFrom(joined)).isEqualTo(ANSWER);
+        assertThat(Chunk.parseFrom(joined)).isEqualTo(RESPONSE);
     }
 
     /** Otherwise the caller would wait until its deadline. */
     @Test
-    void anErrorIsToldToo() {
+    void reportsFatalErrorToCaller() {
         var caller = new Caller();
         assertThatThrownBy(() -> new ChunkedReply(caller).send(Runnable::run, RequestMemory.unbounded(), () -> {
             throw new OutOfMemoryError("Cannot reserve direct buffer memory");
@@ -121,20 +121,20 @@ class ChunkedReplyTest {
     }
 
     @Test
-    void endsWithTheCaller() {
+    void stopsWhenCallerDisconnects() {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(ANSWER));
-            caller.takes(1);
+            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(RESPONSE));
+            caller.grantWindow(1);
             await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
-            caller.goesAway();
+            caller.disconnect();
         } // closing the executor waits for the sender, so it has exited
         assertThat(caller.completed).isFalse();
         assertThat(caller.failure).isNull();
     }
 
     @Test
-    void anAnswerThatCannotBeMadeIsAnError() {
+    void failureToBuildResponseIsAnInternalError() {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> {

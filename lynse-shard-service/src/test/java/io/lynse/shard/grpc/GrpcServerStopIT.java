@@ -19,13 +19,13 @@ class GrpcServerStopIT {
 
     /** A replication stream from another member stays open as long as both run. */
     @Test
-    void aStopDoesNotWaitForOtherMembers(@TempDir Path folder) throws Exception {
-        try (var shard = RunningShard.open(folder)) {
+    void aStopDoesNotWaitForOtherMembers(@TempDir Path directory) throws Exception {
+        try (var shard = RunningShard.open(directory)) {
             shard.promote(1);
             var ended = new CompletableFuture<Status>();
-            StreamObserver<MemberMessage> call = ReplicationGrpc.newStub(shard.keyed()).tell(new StreamObserver<>() {
+            StreamObserver<MemberMessage> call = ReplicationGrpc.newStub(shard.authenticatedChannel()).tell(new StreamObserver<>() {
                 @Override
-                public void onNext(Heard heard) {}
+                public void onNext(Heard ack) {}
 
                 @Override
                 public void onError(Throwable failure) {

@@ -1,6 +1,6 @@
 package io.lynse.shard.grpc;
 
-import static io.lynse.shard.grpc.OwnerCluster.FIRST;
+import static io.lynse.shard.grpc.OwnerCluster.INITIAL_IMAGE;
 import static io.lynse.shard.grpc.OwnerCluster.eventually;
 import static io.lynse.shard.grpc.OwnerCluster.leader;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,24 +48,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MetadataOwnerIT {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final CollectionName DOCS = new CollectionName("db", "docs");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private OwnerCluster cluster;
 
     @BeforeEach
-    void make() {
-        cluster = new OwnerCluster(folder);
+    void setUp() {
+        cluster = new OwnerCluster(directory);
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         cluster.close();
     }
 
     @Test
-    void aNodeThatIsNoOwnerSaysSo() throws Exception {
+    void nodeThatIsNotAnOwnerRejectsReads() throws Exception {
         var node = cluster.add("a");
         assertThat(node.report()).satisfies(report -> {
             assertThat(report.getNodeId()).isEqualTo("a");
@@ -77,27 +77,27 @@ class MetadataOwnerIT {
     }
 
     @Test
-    void oneOwnerKeepsWhatItDecidedThroughARestart() throws Exception {
+    void singleOwnerKeepsStateAcrossRestart() throws Exception {
         var node = cluster.form("a").getFirst();
         node.propose(new Command.CreateDatabase("db"));
         assertThat(node.propose(new Command.CreateDatabase("db")).getAccepted().getChangesList()).isEmpty();
         assertThat(node.propose(new Command.DropCollection(new CollectionName("none", "docs"))).hasRefused()).isTrue();
         node.stop();
         node.start();
-        assertThat(eventually(node::read)).isEqualTo(FIRST.apply(new MetadataRecord.DatabaseCreated("db")));
+        assertThat(eventually(node::read)).isEqualTo(INITIAL_IMAGE.apply(new MetadataRecord.DatabaseCreated("db")));
         assertThat(node.report().getClusterId()).isEqualTo("cluster-1");
     }
 
     @Test
-    void theFirstImageStays() throws Exception {
+    void secondInitialImageIsIgnored() throws Exception {
         var node = cluster.form("a").getFirst();
-        var other = ClusterImage.initial("cluster-2", 4, Durability.ASYNC, List.copyOf(FIRST.groups().values()));
+        var other = ClusterImage.initial("cluster-2", 4, Durability.ASYNC, List.copyOf(INITIAL_IMAGE.groups().values()));
         node.propose(1000, OwnerEntry.newBuilder().setForm(ImageWire.image(other)).build());
-        assertThat(node.read()).isEqualTo(FIRST);
+        assertThat(node.read()).isEqualTo(INITIAL_IMAGE);
     }
 
     @Test
-    void anyOwnerTakesAProposalAndConfirmsARead() throws Exception {
+    void anyOwnerAcceptsProposalsAndServesConfirmedReads() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         for (int i = 0; i < 3; i++) {
             String database = "db" + i;
@@ -107,7 +107,7 @@ class MetadataOwnerIT {
     }
 
     @Test
-    void aProposalThatIsRepeatedElsewhereIsDecidedOnce() throws Exception {
+    void proposalRetriedOnOtherOwnersIsAppliedOnce() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         nodes.getFirst().propose(new Command.CreateDatabase("db"));
         nodes.getFirst().propose(new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
@@ -119,7 +119,7 @@ class MetadataOwnerIT {
 
     /** Ratis loses its retry cache on restart, except for the entries that it replays from its log. */
     @Test
-    void aProposalThatIsRepeatedAfterARestartIsDecidedOnce() throws Exception {
+    void proposalRetriedAfterRestartIsAppliedOnce() throws Exception {
         var node = cluster.form("a").getFirst();
         node.propose(new Command.CreateDatabase("db"));
         node.propose(new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
@@ -133,7 +133,7 @@ class MetadataOwnerIT {
     }
 
     @Test
-    void theOthersGoOnWithoutTheLeaderWhichCatchesUpWhenItIsBack() throws Exception {
+    void quorumSurvivesLeaderLossAndOldLeaderCatchesUp() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var rest = nodes.stream().filter(node -> node != leader).toList();
@@ -141,7 +141,7 @@ class MetadataOwnerIT {
         eventually(() -> rest.getFirst().propose(new Command.CreateDatabase("without the leader")));
         assertThat(eventually(() -> rest.getLast().read()).databases()).contains("without the leader");
         leader.start();
-        await().atMost(LONG).ignoreExceptions().untilAsserted(() -> assertThat(leader.readHere()).isEqualTo(rest.getFirst().read()));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(leader.readLocal()).isEqualTo(rest.getFirst().read()));
     }
 
     /** Simulates a process that is killed after it installs the leader's snapshot, but before its log continues past that snapshot. */
@@ -150,20 +150,20 @@ class MetadataOwnerIT {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var killed = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
-        await().atMost(LONG).until(() -> killed.readHere() != null);
+        await().atMost(TIMEOUT).until(() -> killed.readLocal() != null);
         killed.stop();
         for (int i = 0; i < 120; i++) {
             var another = new Command.CreateDatabase("db" + i);
             eventually(() -> leader.propose(another));
         }
-        await().atMost(LONG).until(() -> snapshots(leader).size(), files -> files >= 4);
+        await().atMost(TIMEOUT).until(() -> snapshots(leader).size(), files -> files >= 4);
         for (Path file : snapshots(leader)) {
             Files.copy(file, killed.disk.resolve(leader.disk.relativize(file)), StandardCopyOption.REPLACE_EXISTING);
         }
         killed.start();
-        await().atMost(LONG).ignoreExceptions().untilAsserted(() -> assertThat(killed.readHere()).isEqualTo(leader.read()));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(killed.readLocal()).isEqualTo(leader.read()));
         eventually(() -> leader.propose(new Command.CreateDatabase("after it")));
-        await().atMost(LONG).ignoreExceptions().untilAsserted(() -> assertThat(killed.readHere()).isEqualTo(leader.read()));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(killed.readLocal()).isEqualTo(leader.read()));
     }
 
     /** Returns the snapshot files. Two snapshots are retained, each with a checksum file. Incomplete files have other suffixes. */
@@ -176,23 +176,23 @@ class MetadataOwnerIT {
     }
 
     @Test
-    void withoutAMajorityNothingIsDecidedAndWhatIsKnownIsStillTold() throws Exception {
+    void withoutQuorumOnlyStaleReadsSucceed() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         nodes.getFirst().propose(new Command.CreateDatabase("db"));
-        var left = nodes.getFirst();
-        await().atMost(LONG).until(() -> left.readHere() != null && left.readHere().databases().contains("db"));
+        var survivor = nodes.getFirst();
+        await().atMost(TIMEOUT).until(() -> survivor.readLocal() != null && survivor.readLocal().databases().contains("db"));
         nodes.get(1).stop();
         nodes.get(2).stop();
-        assertThatThrownBy(() -> left.proposeOnce(new Command.CreateDatabase("alone")))
+        assertThatThrownBy(() -> survivor.proposeOnce(new Command.CreateDatabase("alone")))
                 .satisfies(failure -> assertThat(Status.fromThrowable(failure).getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED));
-        assertThatThrownBy(left::readOnce).isInstanceOf(StatusRuntimeException.class);
-        assertThat(Objects.requireNonNull(left.readHere()).databases()).contains("db").doesNotContain("alone");
+        assertThatThrownBy(survivor::readOnce).isInstanceOf(StatusRuntimeException.class);
+        assertThat(Objects.requireNonNull(survivor.readLocal()).databases()).contains("db").doesNotContain("alone");
         nodes.get(1).start();
-        eventually(() -> left.propose(new Command.CreateDatabase("two again")));
+        eventually(() -> survivor.propose(new Command.CreateDatabase("two again")));
     }
 
     @Test
-    void anOwnerOfOneGroupJoinsNoOther() throws Exception {
+    void ownerRejectsJoiningAnotherRaftGroup() throws Exception {
         var a = cluster.form("a").getFirst();
         var request = JoinOwnersRequest.newBuilder().setGroupId(new UUID(1, 2).toString()).build();
         assertThatThrownBy(() -> a.stub().join(request)).satisfies(failure -> assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class));
@@ -201,31 +201,31 @@ class MetadataOwnerIT {
     }
 
     @Test
-    void aFollowerSeesEveryChangeInOrderAndGoesOnWhereItLeftOff() throws Exception {
+    void watchDeliversChangesInOrderAndResumes() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         try (var watch = new Watch(nodes.get(1), 0, true)) {
-            await().atMost(LONG).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
+            await().atMost(TIMEOUT).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
             for (int i = 0; i < 20; i++) nodes.get(i % 3).propose(new Command.CreateDatabase("db" + i));
-            await().atMost(LONG).until(() -> watch.created().size() == 20);
+            await().atMost(TIMEOUT).until(() -> watch.created().size() == 20);
             assertThat(watch.created()).isEqualTo(IntStream.range(0, 20).mapToObj(i -> "db" + i).toList());
         }
         long seen = nodes.get(2).report().getApplied();
         nodes.getFirst().propose(new Command.CreateDatabase("later"));
         try (var watch = new Watch(nodes.get(2), seen, true)) {
-            await().atMost(LONG).until(() -> watch.created().contains("later"));
+            await().atMost(TIMEOUT).until(() -> watch.created().contains("later"));
             assertThat(watch.events).noneMatch(WatchEvent::hasImage);
         }
     }
 
     @Test
-    void anOwnerThatHearsNoLeaderTellsNobodyThatAllIsWell() throws Exception {
+    void ownerWithoutLeaderEndsWatches() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         try (var watch = new Watch(nodes.getFirst(), 0, true)) {
-            await().atMost(LONG).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
+            await().atMost(TIMEOUT).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
             watch.ended = null; // a JVM pause may have ended and resumed the watch earlier
             nodes.get(1).stop();
             nodes.get(2).stop();
-            await().atMost(LONG).until(() -> watch.ended != null);
+            await().atMost(TIMEOUT).until(() -> watch.ended != null);
             assertThat(error(Objects.requireNonNull(watch.ended))).isInstanceOf(LynseError.Unavailable.class);
         }
     }
@@ -242,13 +242,13 @@ class MetadataOwnerIT {
         })).toList();
         joins.forEach(Thread::start);
         for (Thread join : joins) join.join();
-        try (var folders = Files.list(node.disk)) {
-            assertThat(folders).hasSize(1);
+        try (var directories = Files.list(node.disk)) {
+            assertThat(directories).hasSize(1);
         }
     }
 
     @Test
-    void aFollowerOfAnotherClusterIsTurnedAway() throws Exception {
+    void rejectsWatchForAnotherCluster() throws Exception {
         var node = cluster.form("a").getFirst();
         var events = node.stub().watch(WatchRequest.newBuilder().setClusterId("cluster-2").build());
         assertThatThrownBy(events::hasNext).satisfies(failure -> assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class)
@@ -262,22 +262,22 @@ class MetadataOwnerIT {
         private final Context.CancellableContext context = Context.current().withCancellation();
         private final OwnerCluster.Node node;
         private final long after;
-        private final boolean goesOn;
+        private final boolean resumes;
 
         /**
          * Starts a watch.
          *
-         * @param goesOn whether to resume from the last position when the owner ends the stream
+         * @param resumes whether to resume from the last position when the owner ends the stream
          */
-        Watch(OwnerCluster.Node node, long after, boolean goesOn) {
+        Watch(OwnerCluster.Node node, long after, boolean resumes) {
             this.node = node;
             this.after = after;
-            this.goesOn = goesOn;
+            this.resumes = resumes;
             watch(after);
         }
 
         private void watch(long position) {
-            context.run(() -> node.watching().watch(WatchRequest.newBuilder().setClusterId("cluster-1").setAfter(position).build(), this));
+            context.run(() -> node.asyncStub().watch(WatchRequest.newBuilder().setClusterId("cluster-1").setAfter(position).build(), this));
         }
 
         List<String> created() {
@@ -293,7 +293,7 @@ class MetadataOwnerIT {
         @Override
         public void onError(Throwable failure) {
             ended = failure;
-            if (goesOn && !context.isCancelled()) {
+            if (resumes && !context.isCancelled()) {
                 CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS).execute(() -> watch(events.isEmpty() ? after : events.getLast().getPosition()));
             }
         }

@@ -11,11 +11,11 @@ class NodeChannelsTest {
 
     @ParameterizedTest
     @CsvSource({"http://a.b:7638, a.b:17638", "http://10.0.0.1:7638, 10.0.0.1:17638", "http://[fd00::1]:7638, [fd00::1]:17638"})
-    void everyAddressThatAClusterTakesLeadsToAChannel(String uri, String reached) {
+    void opensChannelForEverySupportedAddressForm(String uri, String expectedAuthority) {
         String address = NodeChannels.address(uri);
-        assertThat(address).isEqualTo(reached);
-        ManagedChannel channel = NodeChannels.bearing(null, Tls.NONE).apply(address);
+        assertThat(address).isEqualTo(expectedAuthority);
+        ManagedChannel channel = NodeChannels.factory(null, Tls.NONE).apply(address);
         channel.shutdownNow();
-        assertThat(channel.authority()).isEqualTo(reached);
+        assertThat(channel.authority()).isEqualTo(expectedAuthority);
     }
 }

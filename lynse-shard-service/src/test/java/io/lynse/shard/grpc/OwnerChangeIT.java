@@ -28,16 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OwnerChangeIT {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private OwnerCluster cluster;
 
     @BeforeEach
-    void make() {
-        cluster = new OwnerCluster(folder);
+    void setUp() {
+        cluster = new OwnerCluster(directory);
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         cluster.close();
     }
 
@@ -49,13 +49,13 @@ class OwnerChangeIT {
         lost.stop();
         // Exceed the retained log, so that the new owner needs a snapshot.
         for (int i = 0; i < 200; i++) rest.getFirst().propose(new Command.CreateDatabase("db" + i));
-        var newcomer = cluster.add("c2", lost.port);
-        newcomer.join(List.of());
-        var report = rest.getFirst().change(rest.getFirst(), rest.getLast(), newcomer);
+        var replacement = cluster.add("c2", lost.port);
+        replacement.join(List.of());
+        var report = rest.getFirst().change(rest.getFirst(), rest.getLast(), replacement);
         assertThat(report.getOwnersList().stream().map(Owner::getNodeId)).contains("c2").doesNotContain(lost.id).hasSize(3);
         rest.getFirst().stop();
-        assertThat(eventually(() -> newcomer.propose(new Command.CreateDatabase("with the newcomer"))).hasAccepted()).isTrue();
-        assertThat(newcomer.read().databases()).hasSize(201);
+        assertThat(eventually(() -> replacement.propose(new Command.CreateDatabase("with the newcomer"))).hasAccepted()).isTrue();
+        assertThat(replacement.read().databases()).hasSize(201);
     }
 
     @Test
@@ -76,51 +76,51 @@ class OwnerChangeIT {
 
     /** Ratis shuts down on a removed owner when it has had no leader for a while. */
     @Test
-    void thoseThatLeftAreWellAndAreTakenBackWithoutARestart() throws Exception {
+    void removedOwnersStayHealthyAndRejoinWithoutRestart() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var others = nodes.stream().filter(node -> node != leader).toList();
-        var stays = others.getFirst();
+        var remaining = others.getFirst();
         leader.propose(new Command.CreateDatabase("db"));
-        assertThat(eventually(() -> stays.change(stays)).getOwnersList()).extracting(Owner::getNodeId).containsExactly(stays.id);
-        for (var left : List.of(leader, others.getLast())) {
-            eventually(() -> left.report().getClosed() ? true : null);
-            eventually(() -> left.ended() ? null : true); // an owner that missed the change must ask the others
+        assertThat(eventually(() -> remaining.change(remaining)).getOwnersList()).extracting(Owner::getNodeId).containsExactly(remaining.id);
+        for (var removed : List.of(leader, others.getLast())) {
+            eventually(() -> removed.report().getClosed() ? true : null);
+            eventually(() -> removed.hasStopped() ? null : true); // an owner that missed the change must ask the others
         }
-        stays.propose(new Command.CreateDatabase("without them"));
+        remaining.propose(new Command.CreateDatabase("without them"));
         leader.join(List.of());
         others.getLast().join(List.of());
-        assertThat(stays.change(leader, stays, others.getLast()).getOwnersList()).hasSize(3);
-        stays.stop();
+        assertThat(remaining.change(leader, remaining, others.getLast()).getOwnersList()).hasSize(3);
+        remaining.stop();
         assertThat(eventually(() -> leader.propose(new Command.CreateDatabase("with them"))).hasAccepted()).isTrue();
-        for (var back : List.of(leader, others.getLast())) {
-            assertThat(eventually(back::read).databases()).containsExactlyInAnyOrder("db", "without them", "with them");
-            assertThat(back.report().getClosed()).isFalse();
+        for (var rejoined : List.of(leader, others.getLast())) {
+            assertThat(eventually(rejoined::read).databases()).containsExactlyInAnyOrder("db", "without them", "with them");
+            assertThat(rejoined.report().getClosed()).isFalse();
         }
     }
 
     @Test
-    void whoWasAwayWhenItWasLeftOutIsWellAndIsTakenBack() throws Exception {
+    void ownerRemovedWhileDownStaysHealthyAndRejoins() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var others = nodes.stream().filter(node -> node != leader).toList();
-        var away = others.getLast();
-        eventually(away::readHere);
-        away.stop();
+        var offline = others.getLast();
+        eventually(offline::readLocal);
+        offline.stop();
         assertThat(eventually(() -> leader.change(leader, others.getFirst())).getOwnersList()).hasSize(2);
-        away.start();
-        eventually(() -> away.report().getClosed() ? true : null);
-        assertThat(away.report().getOwnersList()).as("its stale list of owners").hasSize(3);
-        eventually(() -> away.ended() ? null : true);
-        away.join(List.of());
-        assertThat(eventually(() -> leader(nodes).change(leader, others.getFirst(), away)).getOwnersList()).hasSize(3);
+        offline.start();
+        eventually(() -> offline.report().getClosed() ? true : null);
+        assertThat(offline.report().getOwnersList()).as("its stale list of owners").hasSize(3);
+        eventually(() -> offline.hasStopped() ? null : true);
+        offline.join(List.of());
+        assertThat(eventually(() -> leader(nodes).change(leader, others.getFirst(), offline)).getOwnersList()).hasSize(3);
         eventually(() -> leader.propose(new Command.CreateDatabase("with it")));
-        eventually(() -> away.readHere() != null && away.readHere().databases().contains("with it") ? true : null);
+        eventually(() -> offline.readLocal() != null && offline.readLocal().databases().contains("with it") ? true : null);
     }
 
     /** Ratis rejects a reconfiguration while another is in progress, including a new leader's first configuration entry. */
     @Test
-    void changesThatMeetWaitForEachOther() throws Exception {
+    void concurrentChangesAreSerialized() throws Exception {
         var a = cluster.form("a").getFirst();
         var b = cluster.add("b");
         var c = cluster.add("c");
@@ -128,14 +128,14 @@ class OwnerChangeIT {
         c.join(List.of());
         try (var callers = Executors.newVirtualThreadPerTaskExecutor()) {
             Callable<OwnerReport> change = () -> a.changeOnce(a, b, c);
-            var answers = callers.invokeAll(Collections.nCopies(8, change));
-            for (var answer : answers) assertThat(answer.get().getOwnersList()).hasSize(3);
+            var results = callers.invokeAll(Collections.nCopies(8, change));
+            for (var result : results) assertThat(result.get().getOwnersList()).hasSize(3);
         }
     }
 
     /** Ratis abandons a new peer after twice the maximum election timeout, which is 1.2 s here. */
     @Test
-    void aNewcomerThatDoesNotAnswerForAWhileIsTakenAllTheSame() throws Exception {
+    void brieflyUnresponsiveNewOwnerIsStillAdded() throws Exception {
         var a = cluster.form("a").getFirst();
         var b = cluster.add("b");
         b.join(List.of());
@@ -150,17 +150,17 @@ class OwnerChangeIT {
     }
 
     @Test
-    void whoLeadsCanLeave() throws Exception {
+    void leaderCanBeRemoved() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
-        var stays = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
-        eventually(() -> stays.change(stays));
-        assertThat(eventually(() -> stays.propose(new Command.CreateDatabase("alone"))).hasAccepted()).isTrue();
-        assertThat(stays.report().getOwnersList()).extracting(Owner::getNodeId).containsExactly(stays.id);
+        var remaining = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
+        eventually(() -> remaining.change(remaining));
+        assertThat(eventually(() -> remaining.propose(new Command.CreateDatabase("alone"))).hasAccepted()).isTrue();
+        assertThat(remaining.report().getOwnersList()).extracting(Owner::getNodeId).containsExactly(remaining.id);
     }
 
     @Test
-    void anotherDiskAtAnOwnersAddressAnswersForNobodyButItself() throws Exception {
+    void wipedNodeAtOwnerAddressDoesNotCountTowardQuorum() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var others = nodes.stream().filter(node -> node != leader).toList();
@@ -175,7 +175,7 @@ class OwnerChangeIT {
     }
 
     @Test
-    void aChangeThatWasDecidedOnOtherOwnersIsRefused() throws Exception {
+    void rejectsChangeWithOutdatedExpectedOwners() throws Exception {
         var nodes = cluster.form("a");
         var a = nodes.getFirst();
         var b = cluster.add("b");
@@ -186,7 +186,7 @@ class OwnerChangeIT {
     }
 
     @Test
-    void aChangeUnderALeaseThatHasChangedHandsIsRefused() throws Exception {
+    void rejectsChangeUnderSupersededLease() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var other = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
@@ -194,8 +194,8 @@ class OwnerChangeIT {
         leader.propose(new Command.AcquireLease(new LeaseImage.Holder("one", "1"), LeaseEpoch.NONE, 0));
         leader.propose(new Command.AcquireLease(new LeaseImage.Holder("two", "1"), first, 0));
         // Also through an owner that is not the leader.
-        for (var asked : List.of(leader, other)) {
-            assertThatThrownBy(() -> asked.changeUnder(first, nodes, leader, other)).satisfies(failure ->
+        for (var target : List.of(leader, other)) {
+            assertThatThrownBy(() -> target.changeUnder(first, nodes, leader, other)).satisfies(failure ->
                     assertThat(GrpcErrors.fromGrpc(failure)).hasValueSatisfying(error -> assertThat(error).isInstanceOf(LynseError.Conflict.class)));
         }
         assertThat(leader.report().getOwnersList()).hasSize(3);

@@ -54,30 +54,30 @@ import org.jspecify.annotations.Nullable;
 final class OwnerCluster implements AutoCloseable {
 
     static final OwnerSettings SETTINGS = new OwnerSettings(Duration.ofMillis(300), 50);
-    static final ClusterImage FIRST = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(
+    static final ClusterImage INITIAL_IMAGE = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(
             new ShardGroupId("sg0"), new MemberImage("http://a:1", new NodeId("node-a")), new Epoch(1), 1, List.of())));
 
-    private static final Set<Status.Code> PASSING = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+    private static final Set<Status.Code> TRANSIENT_CODES = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
     private static final ByteString PROPOSER = ByteString.copyFrom(new byte[16]);
 
-    private final Path folder;
-    private final OwnerSettings usual;
+    private final Path directory;
+    private final OwnerSettings defaultSettings;
     private final UUID group = UUID.randomUUID();
     private final AtomicLong proposals = new AtomicLong();
-    private final List<Node> all = new ArrayList<>();
+    private final List<Node> allNodes = new ArrayList<>();
 
-    OwnerCluster(Path folder) {
-        this(folder, SETTINGS);
+    OwnerCluster(Path directory) {
+        this(directory, SETTINGS);
     }
 
     /**
      * Creates an empty cluster.
      *
-     * @param usual the settings of nodes that are started without explicit ones
+     * @param defaultSettings the settings of nodes that are started without explicit ones
      */
-    OwnerCluster(Path folder, OwnerSettings usual) {
-        this.folder = folder;
-        this.usual = usual;
+    OwnerCluster(Path directory, OwnerSettings defaultSettings) {
+        this.directory = directory;
+        this.defaultSettings = defaultSettings;
     }
 
     /** A node that can be stopped and restarted with the same port, disk and id. */
@@ -94,12 +94,12 @@ final class OwnerCluster implements AutoCloseable {
         private Node(String id, int port) {
             this.id = id;
             this.port = port;
-            this.disk = folder.resolve(id);
+            this.disk = directory.resolve(id);
             this.channel = channel("127.0.0.1:" + port);
         }
 
         void start() throws IOException {
-            start(usual);
+            start(defaultSettings);
         }
 
         void start(OwnerSettings settings) throws IOException {
@@ -114,8 +114,8 @@ final class OwnerCluster implements AutoCloseable {
             Objects.requireNonNull(owner).awaitTurnToLeave(Deadline.after(Duration.ofMinutes(3)), () -> false);
         }
 
-        void leaveLead() {
-            Objects.requireNonNull(owner).leaveLead(Duration.ofSeconds(60));
+        void transferLeadership() {
+            Objects.requireNonNull(owner).transferLeadership(Duration.ofSeconds(60));
         }
 
         /** Stops the node abruptly, cancelling all calls. */
@@ -136,7 +136,7 @@ final class OwnerCluster implements AutoCloseable {
             return MetadataOwnerGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
         }
 
-        MetadataOwnerGrpc.MetadataOwnerStub watching() {
+        MetadataOwnerGrpc.MetadataOwnerStub asyncStub() {
             return MetadataOwnerGrpc.newStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
         }
 
@@ -145,8 +145,8 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         /** Returns whether the owner has stopped, which makes a real node unready. */
-        boolean ended() {
-            return Objects.requireNonNull(owner).ended();
+        boolean hasStopped() {
+            return Objects.requireNonNull(owner).hasFailed();
         }
 
         OwnerReport join(List<Owner> owners) {
@@ -170,7 +170,7 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         OwnerReport changeUnder(@Nullable LeaseEpoch lease, List<Node> expected, Node... owners) {
-            return decided(() -> stub().changeOwners(change(lease, expected, owners)));
+            return retryTransient(() -> stub().changeOwners(change(lease, expected, owners)));
         }
 
         private static ChangeOwnersRequest change(@Nullable LeaseEpoch lease, List<Node> expected, Node... owners) {
@@ -186,7 +186,7 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         ProposeReply propose(long proposal, OwnerEntry entry) {
-            return decided(() -> proposeOnce(proposal, entry));
+            return retryTransient(() -> proposeOnce(proposal, entry));
         }
 
         /** Proposes without retrying, so it fails without a quorum. */
@@ -200,7 +200,7 @@ final class OwnerCluster implements AutoCloseable {
 
         /** Reads the image with confirmation by a quorum, retrying transient errors. */
         ClusterImage read() {
-            return decided(this::readOnce);
+            return retryTransient(this::readOnce);
         }
 
         /** Reads without retrying, so it fails without a quorum. */
@@ -208,7 +208,7 @@ final class OwnerCluster implements AutoCloseable {
             return ImageWire.image(stub().read(ReadImageRequest.getDefaultInstance()).getImage());
         }
 
-        @Nullable ClusterImage readHere() {
+        @Nullable ClusterImage readLocal() {
             var here = stub().read(ReadImageRequest.newBuilder().setStale(true).build());
             return here.hasImage() ? ImageWire.image(here.getImage()) : null;
         }
@@ -220,18 +220,18 @@ final class OwnerCluster implements AutoCloseable {
 
     Node add(String id, int port) throws IOException {
         var node = new Node(id, port);
-        all.add(node);
+        allNodes.add(node);
         node.start();
         return node;
     }
 
-    /** Starts nodes with the given ids and forms a Raft group whose image is {@link #FIRST}. */
+    /** Starts nodes with the given ids and forms a Raft group whose image is {@link #INITIAL_IMAGE}. */
     List<Node> form(String... ids) throws IOException {
         var nodes = new ArrayList<Node>();
         for (String id : ids) nodes.add(add(id));
         List<Owner> owners = nodes.stream().map(Node::asOwner).toList();
         for (Node node : nodes) node.join(owners);
-        eventually(() -> nodes.getFirst().propose(proposals.incrementAndGet(), OwnerEntry.newBuilder().setForm(ImageWire.image(FIRST)).build()));
+        eventually(() -> nodes.getFirst().propose(proposals.incrementAndGet(), OwnerEntry.newBuilder().setForm(ImageWire.image(INITIAL_IMAGE)).build()));
         return nodes;
     }
 
@@ -245,9 +245,9 @@ final class OwnerCluster implements AutoCloseable {
     }
 
     /** Retries transient errors, as coordinators do. A leader steps down whenever the JVM pauses, and nothing commits until a new one is elected. */
-    private static <T> T decided(Callable<T> work) {
+    private static <T> T retryTransient(Callable<T> work) {
         return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO)
-                .ignoreExceptionsMatching(failure -> PASSING.contains(Status.fromThrowable(failure).getCode())).until(work, Objects::nonNull);
+                .ignoreExceptionsMatching(failure -> TRANSIENT_CODES.contains(Status.fromThrowable(failure).getCode())).until(work, Objects::nonNull);
     }
 
     private static ManagedChannel channel(String address) {
@@ -257,8 +257,8 @@ final class OwnerCluster implements AutoCloseable {
     @Override
     public void close() {
         // Stop the nodes in parallel, because each takes up to a second.
-        CompletableFuture.allOf(all.stream().map(node -> CompletableFuture.runAsync(node::stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
-        for (Node node : all) {
+        CompletableFuture.allOf(allNodes.stream().map(node -> CompletableFuture.runAsync(node::stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
+        for (Node node : allNodes) {
             node.channel.shutdownNow();
             node.calls.shutdownNow();
         }

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnerCommitsIT {
 
     private static final OwnerSettings ONE_HEARTBEAT_A_SECOND = new OwnerSettings(Duration.ofSeconds(2), 10_000);
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** More than the number of heartbeats before the test times out. */
-    private static final int DECISIONS = 80;
+    private static final int COMMITS = 80;
 
     @Test
-    void followersNeedNoHeartbeatToKnowOfADecision(@TempDir Path folder) throws Exception {
-        try (var cluster = new OwnerCluster(folder, ONE_HEARTBEAT_A_SECOND)) {
+    void followersLearnOfCommitWithoutHeartbeat(@TempDir Path directory) throws Exception {
+        try (var cluster = new OwnerCluster(directory, ONE_HEARTBEAT_A_SECOND)) {
             var nodes = cluster.form("a", "b", "c");
-            var decided = new AtomicInteger();
-            await().atMost(LONG).pollInterval(Duration.ofMillis(5)).until(() -> {
-                boolean allKnow = nodes.stream().map(OwnerCluster.Node::readHere).allMatch(image -> image != null && image.databases().size() == decided.get());
-                if (allKnow) nodes.getFirst().propose(new Command.CreateDatabase("db" + decided.incrementAndGet()));
-                return decided.get();
-            }, count -> count == DECISIONS);
+            var committed = new AtomicInteger();
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> {
+                boolean allApplied = nodes.stream().map(OwnerCluster.Node::readLocal).allMatch(image -> image != null && image.databases().size() == committed.get());
+                if (allApplied) nodes.getFirst().propose(new Command.CreateDatabase("db" + committed.incrementAndGet()));
+                return committed.get();
+            }, count -> count == COMMITS);
         }
     }
 }

@@ -15,18 +15,18 @@ class OwnerDepartureIT {
 
     /** Restarts all owners at once, as Kubernetes does when it updates all shard groups. */
     @Test
-    void whileOneOwnerIsAwayNoOtherOneLeaves(@TempDir Path folder) throws Exception {
-        var away = new AtomicInteger();
-        try (var cluster = new OwnerCluster(folder); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    void onlyOneOwnerStopsAtATime(@TempDir Path directory) throws Exception {
+        var down = new AtomicInteger();
+        try (var cluster = new OwnerCluster(directory); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<OwnerCluster.Node> nodes = cluster.form("a", "b", "c");
             OwnerCluster.leader(nodes);
             var restarts = new ArrayList<Future<?>>();
             for (OwnerCluster.Node node : nodes) {
                 restarts.add(threads.submit(() -> {
                     node.awaitTurnToLeave();
-                    assertThat(away.incrementAndGet()).as("owners that are down").isEqualTo(1);
+                    assertThat(down.incrementAndGet()).as("owners that are down").isEqualTo(1);
                     node.stop();
-                    away.decrementAndGet(); // the next owner waits until this one has restarted
+                    down.decrementAndGet(); // the next owner waits until this one has restarted
                     node.start();
                     return null;
                 }));

@@ -17,29 +17,29 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnerElectionIT {
 
     /** An election timeout that is longer than any wait in these tests. */
-    private static final OwnerSettings PATIENT = new OwnerSettings(Duration.ofMinutes(5), 50);
+    private static final OwnerSettings LONG_ELECTION_TIMEOUT = new OwnerSettings(Duration.ofMinutes(5), 50);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private OwnerCluster cluster;
 
     @BeforeEach
-    void make() {
-        cluster = new OwnerCluster(folder);
+    void setUp() {
+        cluster = new OwnerCluster(directory);
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         cluster.close();
     }
 
     @Test
-    void aLeaderThatRefusesConnectionsIsFollowedAtOnce() throws Exception {
+    void electsImmediatelyWhenLeaderRefusesConnections() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var rest = nodes.stream().filter(node -> node != leader).toList();
         for (var node : rest) {
             node.stop();
-            node.start(PATIENT);
+            node.start(LONG_ELECTION_TIMEOUT);
             eventually(() -> node.propose(new Command.CreateDatabase("seen by " + node.id)));
         }
         leader.stop();
@@ -48,22 +48,22 @@ class OwnerElectionIT {
 
     /** A stopping node closes its port before it exits, and would remain the Raft leader in between. */
     @Test
-    void aLeaderThatIsStoppedHandsOverFirst() throws Exception {
+    void stoppingLeaderTransfersLeadership() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         eventually(() -> { // retries after a JVM pause
-            leader.leaveLead();
+            leader.transferLeadership();
             return leader(nodes) != leader && leader.report().getRole().equals("follower") ? true : null;
         });
     }
 
     @Test
-    void nobodyMissesALeaderThatIsThere() throws Exception {
+    void reachableLeaderIsNotReportedMissing() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         var leader = leader(nodes);
         var other = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
         var report = eventually(() -> other.report().hasLeader() ? other.report() : null);
-        var asked = MissesLeaderRequest.newBuilder().setGroupId(report.getGroupId()).setLeaderId(leader.id).setTerm(report.getTerm()).build();
-        assertThat(other.stub().missesLeader(asked).getMissed()).isFalse();
+        var request = MissesLeaderRequest.newBuilder().setGroupId(report.getGroupId()).setLeaderId(leader.id).setTerm(report.getTerm()).build();
+        assertThat(other.stub().missesLeader(request).getMissed()).isFalse();
     }
 }

@@ -116,9 +116,9 @@ abstract class PromotedShard {
         }
     }
 
-    RowsReply read(long epoch, Consumer<ReadRowsRequest.Builder> which) {
+    RowsReply read(long epoch, Consumer<ReadRowsRequest.Builder> selection) {
         var request = ReadRowsRequest.newBuilder().setFence(readFence(epoch)).setCollectionId(COLLECTION);
-        which.accept(request);
+        selection.accept(request);
         try {
             return RowsReply.parseFrom(join(shard.stub().readRows(request.build())));
         } catch (InvalidProtocolBufferException malformed) {
@@ -134,18 +134,18 @@ abstract class PromotedShard {
         return shard.stub().describeCollection(DescribeCollectionRequest.newBuilder().setFence(readFence(epoch)).setCollectionId(COLLECTION).setWithFieldNames(true).build());
     }
 
-    static void assertRefused(ThrowingCallable call, LynseError error) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> assertThat(GrpcErrors.fromGrpc(refused)).contains(error));
+    static void assertRejected(ThrowingCallable call, LynseError error) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, thrown -> assertThat(GrpcErrors.fromGrpc(thrown)).contains(error));
     }
 
-    static void assertRefusedWith(Class<? extends LynseError> type, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> assertThat(GrpcErrors.fromGrpc(refused).orElseThrow()).isInstanceOf(type));
+    static void assertRejectedWith(Class<? extends LynseError> type, ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, thrown -> assertThat(GrpcErrors.fromGrpc(thrown).orElseThrow()).isInstanceOf(type));
     }
 
     static void assertInvalid(String field, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
-            assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-            assertThat(GrpcErrors.fromGrpc(refused)).get().isInstanceOfSatisfying(LynseError.InvalidArgument.class, invalid -> assertThat(invalid.field()).isEqualTo(field));
+        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, thrown -> {
+            assertThat(thrown.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+            assertThat(GrpcErrors.fromGrpc(thrown)).get().isInstanceOfSatisfying(LynseError.InvalidArgument.class, invalid -> assertThat(invalid.field()).isEqualTo(field));
         });
     }
 

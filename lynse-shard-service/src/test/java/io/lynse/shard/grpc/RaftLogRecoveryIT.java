@@ -68,7 +68,7 @@ class RaftLogRecoveryIT {
             }));
 
     @TempDir static Path template;
-    @TempDir Path folder;
+    @TempDir Path directory;
     private OwnerCluster cluster;
 
     /** A segment file with the offsets of its entries, followed by the offset of their end. */
@@ -143,8 +143,8 @@ class RaftLogRecoveryIT {
 
     @BeforeEach
     void copyLog() throws IOException {
-        FileSystemUtils.copyRecursively(template, folder);
-        cluster = new OwnerCluster(folder, SINGLE_OWNER);
+        FileSystemUtils.copyRecursively(template, directory);
+        cluster = new OwnerCluster(directory, SINGLE_OWNER);
     }
 
     @AfterEach
@@ -155,7 +155,7 @@ class RaftLogRecoveryIT {
     @ParameterizedTest(name = "{0}")
     @FieldSource("TORN_ENTRIES")
     void aTornLastEntryIsTruncated(String kind, Function<Segment, byte[]> tear) throws IOException {
-        Segment segment = afterCrash(folder);
+        Segment segment = afterCrash(directory);
         Files.write(segment.path(), tear.apply(segment));
 
         assertStartsWith(KEPT);
@@ -164,7 +164,7 @@ class RaftLogRecoveryIT {
     @ParameterizedTest(name = "{0}")
     @FieldSource("TORN_NEW_SEGMENTS")
     void aTornNewSegmentIsDropped(String kind, String content, int length) throws IOException {
-        Segment segment = afterCrash(folder);
+        Segment segment = afterCrash(directory);
         segment.finish();
         Files.write(segment.successor(), Arrays.copyOf(content.getBytes(StandardCharsets.US_ASCII), length));
 
@@ -173,7 +173,7 @@ class RaftLogRecoveryIT {
 
     @Test
     void aSnapshotSuppliesATornEntryThatItCovers() throws IOException {
-        Segment segment = Segment.openIn(folder);
+        Segment segment = Segment.openIn(directory);
         Files.write(segment.path(), segment.zeroed(segment.end() - 3, segment.end()));
 
         assertStartsWith(KEPT, LAST);
@@ -181,7 +181,7 @@ class RaftLogRecoveryIT {
 
     @Test
     void aLastSegmentThatWasTruncatedButNotRenamedOpens() throws IOException {
-        Segment segment = afterCrash(folder);
+        Segment segment = afterCrash(directory);
         Path misnamed = Files.write(segment.finish(), segment.prefix(segment.last()));
 
         assertStartsWith(KEPT);
@@ -210,25 +210,25 @@ class RaftLogRecoveryIT {
     @ParameterizedTest(name = "{0}")
     @FieldSource("CORRUPT_MIDDLES")
     void corruptionBeforeTheLastEntryIsAnError(String kind, Function<Segment, byte[]> corrupt) throws IOException {
-        Segment segment = afterCrash(folder);
+        Segment segment = afterCrash(directory);
 
-        assertRefused(segment.path(), corrupt.apply(segment));
+        assertStartFails(segment.path(), corrupt.apply(segment));
     }
 
     @ParameterizedTest(name = "{0}")
     @FieldSource({"TORN_ENTRIES", "CORRUPT_MIDDLES"})
     void corruptionInAClosedSegmentIsAnError(String kind, Function<Segment, byte[]> corrupt) throws IOException {
-        Segment segment = afterCrash(folder);
+        Segment segment = afterCrash(directory);
 
-        assertRefused(segment.finish(), corrupt.apply(segment));
+        assertStartFails(segment.finish(), corrupt.apply(segment));
     }
 
     @Test
     void aClosedSegmentThatLacksAnEntryBeforeTheNextSegmentIsAnError() throws IOException {
-        Segment segment = afterCrash(folder);
+        Segment segment = afterCrash(directory);
         Files.writeString(segment.successor(), "RaftLog1");
 
-        assertRefused(segment.finish(), segment.prefix(segment.last()));
+        assertStartFails(segment.finish(), segment.prefix(segment.last()));
     }
 
     private void assertStartsWith(String... databases) throws IOException {
@@ -242,7 +242,7 @@ class RaftLogRecoveryIT {
         assertThat(node.read().databases()).contains(databases).contains("new").hasSize(databases.length + 1);
     }
 
-    private void assertRefused(Path file, byte[] content) throws IOException {
+    private void assertStartFails(Path file, byte[] content) throws IOException {
         Files.write(file, content);
 
         assertThatThrownBy(() -> cluster.add("a"))
@@ -251,7 +251,7 @@ class RaftLogRecoveryIT {
     }
 
     private static void awaitDatabases(OwnerCluster.Node node, String... databases) {
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(node.readHere()).isNotNull()
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(node.readLocal()).isNotNull()
                 .satisfies(image -> assertThat(image.databases()).containsExactlyInAnyOrder(databases)));
     }
 

@@ -21,7 +21,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.owner.MetadataOwner;
 import io.lynse.shard.owner.OwnerSettings;
 import io.lynse.shard.replica.MemberDriver;
-import io.lynse.shard.replica.Refill;
+import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.wire.v1.Chunk;
@@ -89,20 +89,20 @@ final class RunningShard implements AutoCloseable {
         this.sentKey = sentKey;
         engine = Engine.open(EngineSettings.of(directory));
         membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
-        var refill = new Refill(
-                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new FileCalls(engine.nodeId(), NodeChannels.bearing(keys.own(), Tls.NONE)),
+        var rebuild = new ReplicaRebuild(
+                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new GrpcSnapshotSources(engine.nodeId(), NodeChannels.factory(keys.own(), Tls.NONE)),
                 new HybridClock(System::currentTimeMillis));
         member = MemberDriver.start(
-                engine.storage(), membership, refill, new PeerCalls(NodeChannels.bearing(keys.own(), Tls.NONE)), new OwnerCalls(NodeChannels.bearing(keys.own(), Tls.NONE)), MemberDriver.SETTINGS,
+                engine.storage(), membership, rebuild, new GrpcPeers(NodeChannels.factory(keys.own(), Tls.NONE)), new GrpcGroupMetadata(NodeChannels.factory(keys.own(), Tls.NONE)), MemberDriver.SETTINGS,
                 System::nanoTime);
-        owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, NodeChannels.bearing(keys.own(), Tls.NONE));
+        owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, NodeChannels.factory(keys.own(), Tls.NONE));
         budget = new MemoryBudget("on the heap", requests.toBytes());
         server = GrpcServer.start(engine, membership, member, owner, () -> new RequestMemory(budget, budget), settings,
                 CatchUpSettings.DEFAULT, new Credentials(keys, Tls.NONE), "test", new InetSocketAddress("127.0.0.1", 0));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     }
 
-    Channel keyed() {
+    Channel authenticatedChannel() {
         if (sentKey == null) return channel;
         var headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + sentKey);
@@ -110,11 +110,11 @@ final class RunningShard implements AutoCloseable {
     }
 
     ShardGrpc.ShardBlockingStub stub() {
-        return ShardGrpc.newBlockingStub(keyed()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        return ShardGrpc.newBlockingStub(authenticatedChannel()).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
     ShardGrpc.ShardStub async() {
-        return ShardGrpc.newStub(keyed()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        return ShardGrpc.newStub(authenticatedChannel()).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
     /** Makes this node the primary of its group in the given epoch. */

@@ -33,33 +33,33 @@ import org.junit.jupiter.api.Test;
 class ShardFencingIT extends PromotedShard {
 
     @Test
-    void onlyTheEpochThatThisNodeLeadsIsServed() {
+    void rejectsEveryCallWithOldEpoch() {
         shard.promote(5);
-        assertRefused(() -> add(4, List.of(RowId.of(1)), new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
-        assertRefused(() -> shard.stub().search(search(4, 1, 0)), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
-        assertRefused(() -> read(4, request -> request.setHead(1)), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
-        assertRefused(() -> describe(4), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
-        assertRefused(() -> batch(4, new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
-        assertRefused(() -> shard.stub().checkpoint(CheckpointRequest.newBuilder().setFence(fence(4)).build()), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
-        assertRefused(() -> shard.stub().listCollections(ListCollectionsRequest.newBuilder().setFence(fence(4)).build()), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> add(4, List.of(RowId.of(1)), new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> shard.stub().search(search(4, 1, 0)), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> read(4, request -> request.setHead(1)), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> describe(4), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> batch(4, new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> shard.stub().checkpoint(CheckpointRequest.newBuilder().setFence(fence(4)).build()), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
+        assertRejected(() -> shard.stub().listCollections(ListCollectionsRequest.newBuilder().setFence(fence(4)).build()), new LynseError.StaleEpoch(new Epoch(4), new Epoch(5)));
         assertThat(shard.engine.lastLsn().value()).as("nothing was appended").isEqualTo(2);
         assertThat(shard.stub().probe(ProbeRequest.getDefaultInstance()).getStaleCalls()).isEqualTo(7);
     }
 
     @Test
-    void aLaterEpochThanTheViewsIsNotServedAndNotForgotten() throws IOException {
+    void newerEpochIsRejectedAndPersisted() throws IOException {
         var notYet = new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node has not adopted a view of epoch 6 yet");
-        assertRefused(() -> add(6, List.of(RowId.of(1)), new float[][] {{1, 0}}), notYet);
-        assertRefused(() -> add(1, List.of(RowId.of(1)), new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(1), new Epoch(6)));
+        assertRejected(() -> add(6, List.of(RowId.of(1)), new float[][] {{1, 0}}), notYet);
+        assertRejected(() -> add(1, List.of(RowId.of(1)), new float[][] {{1, 0}}), new LynseError.StaleEpoch(new Epoch(1), new Epoch(6)));
         restart();
-        assertRefused(() -> describe(1), new LynseError.StaleEpoch(new Epoch(1), new Epoch(6)));
+        assertRejected(() -> describe(1), new LynseError.StaleEpoch(new Epoch(1), new Epoch(6)));
         assertThat(shard.promote(5).getCanLead()).isFalse();
         assertThat(shard.promote(6).getCanLead()).isTrue();
         assertThat(add(6, List.of(RowId.of(1)), new float[][] {{1, 0}}).hasRows()).isTrue();
     }
 
     @Test
-    void aRestartedPrimaryIsReadButWritesOnlyWhenPromotedAnew() throws IOException {
+    void restartedPrimaryServesReadsButWritesOnlyAfterPromotion() throws IOException {
         add(1, List.of(RowId.of(1)), new float[][] {{1, 0}});
         restart();
         ProbeReply restarted = shard.probe(view(1, 1));
@@ -68,7 +68,7 @@ class ShardFencingIT extends PromotedShard {
         assertThat(restarted.getLedEpoch()).isEqualTo(1);
         assertThat(restarted.getTrouble()).contains("must be promoted again");
         assertThat(describe(1).getRows()).isEqualTo(1);
-        assertRefused(() -> add(1, List.of(RowId.of(2)), new float[][] {{1, 0}}), new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node was restarted and must be promoted again"));
+        assertRejected(() -> add(1, List.of(RowId.of(2)), new float[][] {{1, 0}}), new LynseError.NotPrimary(new ShardGroupId("sg0"), "this node was restarted and must be promoted again"));
 
         ProbeReply promoted = shard.promote(2);
         assertThat(promoted.getCanLead()).isTrue();
@@ -80,7 +80,7 @@ class ShardFencingIT extends PromotedShard {
     }
 
     @Test
-    void aProbeOfAnotherClusterIsAnsweredAndChangesNothing() {
+    void probeFromAnotherClusterChangesNothing() {
         ProbeReply reply = shard.probe(view(9, 9).toBuilder().setClusterId("cluster-2").build());
         assertThat(reply.getClusterId()).isEqualTo("cluster-1");
         assertThat(reply.getCanLead()).isFalse();
@@ -91,37 +91,37 @@ class ShardFencingIT extends PromotedShard {
 
     /** The old leader was paused, and sends its pending request when it resumes. */
     @Test
-    void whatAnEarlierLeaderOfTheCoordinatorsDecidedIsRefused() {
+    void rejectsChangeFromEarlierCoordinatorLease() {
         ListCollectionsRequest listed = ListCollectionsRequest.newBuilder().setFence(fence(1).toBuilder().setUnderLease(6)).build();
         CreateDatabase late = CreateDatabase.newBuilder().setDatabase("late").build();
         assertThat(create(late, 5).getLsn()).isEqualTo(3);
         assertThat(shard.stub().listCollections(listed).getDatabasesList()).contains("late");
-        assertRefusedWith(LynseError.Conflict.class, () -> create(CreateDatabase.newBuilder().setDatabase("later").build(), 5));
+        assertRejectedWith(LynseError.Conflict.class, () -> create(CreateDatabase.newBuilder().setDatabase("later").build(), 5));
         assertThat(shard.stub().listCollections(listed).getDatabasesList()).contains("late").doesNotContain("later");
         // After a restart, the probe that delivers the promotion also carries the lease.
         assertThat(create(CreateDatabase.newBuilder().setDatabase("now").build(), 6).getLsn()).isEqualTo(4);
         shard.stub().probe(ProbeRequest.newBuilder().setLeaseEpoch(7).build());
-        assertRefusedWith(LynseError.Conflict.class, () -> create(CreateDatabase.newBuilder().setDatabase("later").build(), 6));
+        assertRejectedWith(LynseError.Conflict.class, () -> create(CreateDatabase.newBuilder().setDatabase("later").build(), 6));
     }
 
     /** The other cluster once had a node at this address. */
     @Test
-    void theLeaseOfAnotherClusterIsNoneHere() {
+    void ignoresLeaseOfAnotherCluster() {
         assertThat(create(CreateDatabase.newBuilder().setDatabase("one").build(), 5).getLsn()).isEqualTo(3);
-        var strange = view(9, 9).toBuilder().setClusterId("cluster-2").build();
-        assertThat(shard.stub().probe(ProbeRequest.newBuilder().setView(strange).setUri(RunningShard.URI).setLeaseEpoch(99).build()).getTrouble()).contains("cluster-1", "cluster-2");
+        var foreignView = view(9, 9).toBuilder().setClusterId("cluster-2").build();
+        assertThat(shard.stub().probe(ProbeRequest.newBuilder().setView(foreignView).setUri(RunningShard.URI).setLeaseEpoch(99).build()).getTrouble()).contains("cluster-1", "cluster-2");
         assertThat(create(CreateDatabase.newBuilder().setDatabase("two").build(), 5).getLsn()).isEqualTo(4);
     }
 
     /** The replica is down, and there is no metadata owner to remove it from the in-sync set. */
     @Test
-    void theNextLeaderSeesNoListThatLacksWhatMayStillBeCommitted() {
-        var gone = Replica.newBuilder().setMember(MemberRef.newBuilder().setUri("http://127.0.0.1:1").setNodeId("gone")).setState("active");
-        assertThat(shard.probe(view(2, 2).toBuilder().addReplicas(gone).build()).getCanLead()).isTrue();
+    void listUnderNewLeaseWaitsForUncommittedEntries() {
+        var unreachable = Replica.newBuilder().setMember(MemberRef.newBuilder().setUri("http://127.0.0.1:1").setNodeId("gone")).setState("active");
+        assertThat(shard.probe(view(2, 2).toBuilder().addReplicas(unreachable).build()).getCanLead()).isTrue();
         CreateDatabase late = CreateDatabase.newBuilder().setDatabase("late").build();
         var header = RunningShard.header(2, EntryType.CREATE_DATABASE_VALUE, 1, late.getSerializedSize());
         var unknown = new RunningShard.Collector<WriteReply>();
-        var out = ShardGrpc.newStub(shard.keyed()).withDeadlineAfter(10, TimeUnit.SECONDS).write(unknown);
+        var out = ShardGrpc.newStub(shard.authenticatedChannel()).withDeadlineAfter(10, TimeUnit.SECONDS).write(unknown);
         out.onNext(WriteChunk.newBuilder().setHeader(header.toBuilder().setFence(header.getFence().toBuilder().setUnderLease(5))).build());
         out.onNext(WriteChunk.newBuilder().setData(late.toByteString()).build());
         out.onCompleted();

@@ -25,7 +25,7 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.shard.entry.EncodedEntry;
-import io.lynse.shard.entry.EntryCheck;
+import io.lynse.shard.entry.EntryValidator;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
@@ -63,7 +63,7 @@ import org.springframework.util.unit.DataSize;
 class ShardServiceIT extends PromotedShard {
 
     @Test
-    void whatIsWrittenIsFoundReadCountedAndKept() throws Exception {
+    void writtenRowsAreReadableAndSurviveRestart() throws Exception {
         WriteReply written = add(1, List.of(RowId.of(3), RowId.of("b")), new float[][] {{1, 0}, {0, 2}}, List.of(Fields.of(Map.of("n", 1)), Fields.EMPTY));
         assertThat(written.hasRows()).isTrue();
         assertThat(written.getLsn()).isEqualTo(3);
@@ -76,18 +76,18 @@ class ShardServiceIT extends PromotedShard {
 
         var mark = MarkRows.newBuilder().setCollectionId(COLLECTION).setDeleted(true).setIds(Wire.ids(Ids.of(3))).setWriteId(ByteString.copyFrom(writeId())).build();
         assertThat(shard.write(1, EntryType.MARK_ROWS, mark).hasMarked()).isTrue();
-        assertKept(1);
+        assertRowsIntact(1);
 
         restart();
         shard.promote(2);
-        assertKept(2);
+        assertRowsIntact(2);
         assertThat(shard.stub().checkpoint(CheckpointRequest.newBuilder().setFence(fence(2)).build()).getFoldedLsn()).isEqualTo(4);
         restart();
         shard.promote(3);
-        assertKept(3);
+        assertRowsIntact(3);
     }
 
-    private void assertKept(long epoch) throws InvalidProtocolBufferException {
+    private void assertRowsIntact(long epoch) throws InvalidProtocolBufferException {
         CollectionState state = describe(epoch);
         assertThat(state.getRows()).isEqualTo(2);
         assertThat(state.getTombstones()).isEqualTo(1);
@@ -107,7 +107,7 @@ class ShardServiceIT extends PromotedShard {
     }
 
     @Test
-    void theListTellsTheParametersOfIndexes() {
+    void listIncludesIndexParameters() {
         var setting = IndexSetting.newBuilder().setMode("HNSW-L2").setEvenIfEmpty(true).setParameters(IndexParameters.newBuilder().setM(32));
         shard.write(1, EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(COLLECTION).setIndex(setting).build());
         assertThat(shard.stub().listCollections(ListCollectionsRequest.newBuilder().setFence(fence(1)).build()).getCollectionsList())
@@ -115,7 +115,7 @@ class ShardServiceIT extends PromotedShard {
     }
 
     @Test
-    void aRefusalAtApplyChangesNothingAndIsPartOfTheAnswer() {
+    void rejectionAtApplyIsReturnedInReplyAndChangesNothing() {
         add(1, List.of(RowId.of(3)), new float[][] {{1, 0}});
         WriteReply again = add(1, List.of(RowId.of(4), RowId.of(3)), new float[][] {{1, 0}, {1, 0}});
         assertThat(ErrorWire.error(again.getRefused()).message()).contains("external id 3 already exists");
@@ -126,13 +126,13 @@ class ShardServiceIT extends PromotedShard {
 
     /** The coordinator may have been partitioned in the meantime. Applying the retry would undo newer writes to the same rows. */
     @Test
-    void aWriteThatComesAgainAfterTooManyOthersIsNotDone() {
+    void retryOutsideDeduplicationWindowIsNotApplied() {
         ByteString change = UpdateCollection.newBuilder().setCollectionId(COLLECTION).setDescription("new").build().toByteString();
         var header = RunningShard.header(1, EntryType.UPDATE_COLLECTION.getNumber(), 1, change.size()).toBuilder();
         var again = header.setFence(fence(1).toBuilder().setRepeatSince(shard.engine.lastLsn().value())).build();
         assertThat(shard.write(again, List.of(change)).hasRefused()).isFalse();
 
-        ParsedEntry other = EntryCheck.parsed(EncodedEntry.of(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(COLLECTION).setDescription("").build()));
+        ParsedEntry other = EntryValidator.parse(EncodedEntry.of(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(COLLECTION).setDescription("").build()));
         var known = new io.lynse.shard.membership.Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(1));
         for (int round = 0; round < 12; round++) {
             CompletableFuture<?>[] writes = IntStream.range(0, 5_000)
@@ -144,7 +144,7 @@ class ShardServiceIT extends PromotedShard {
     }
 
     @Test
-    void aLargeBatchTravelsInChunksBothWays() throws Exception {
+    void largeBatchIsChunkedInBothDirections() throws Exception {
         int rows = 40_000;
         int dimension = 128;
         shard.write(1, EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setCollectionId(8).setDatabase("docs").setCollection("wide").build());
@@ -155,7 +155,7 @@ class ShardServiceIT extends PromotedShard {
         var entry = Wire.writeRows(new CollectionId(8), batch, 9, writeId());
         assertThat(entry.getSerializedSize()).isGreaterThan(20_000_000);
         assertThat(shard.write(1, EntryType.WRITE_ROWS, entry).hasRows()).isTrue();
-        assertThat(shard.budget.taken()).as("the budget is free again").isZero();
+        assertThat(shard.budget.usedBytes()).as("the budget is free again").isZero();
 
         RowsReply back = read(1, request -> request.setCollectionId(8).setHead(rows));
         assertThat(Wire.rows(back).vectors().data()).isEqualTo(data.rewind());
@@ -164,11 +164,11 @@ class ShardServiceIT extends PromotedShard {
         var request = BatchSearchRequest.newBuilder().setFence(readFence(1)).setQueries(queries).setDimension(dimension).setVectors(ByteString.copyFrom(data.slice(0, queries * dimension * Float.BYTES))).setOptions(SearchOptions.newBuilder().setCollectionId(8).setK(0)).build();
         BatchSearchReply reply = batchSearch(request.toByteString());
         assertThat(reply.getResultsCount()).isEqualTo(queries);
-        await().until(() -> shard.budget.taken() == 0); // released just after the response
+        await().until(() -> shard.budget.usedBytes() == 0); // released just after the response
     }
 
     @Test
-    void aBatchOfQueriesIsAnsweredInTheirOrder() throws Exception {
+    void batchSearchPreservesQueryOrder() throws Exception {
         add(1, List.of(RowId.of(1), RowId.of(2)), new float[][] {{1, 0}, {0, 1}});
         BatchSearchReply reply = batch(1, new float[][] {{0, 5}, {5, 0}});
         assertThat(reply.getResultsList().stream().map(hits -> Wire.hits(hits).ids().get(0))).containsExactly(RowId.of(2), RowId.of(1));
@@ -176,7 +176,7 @@ class ShardServiceIT extends PromotedShard {
     }
 
     @Test
-    void whatCannotBeDecodedIsNeverAppended() {
+    void neverAppendsMalformedEntry() {
         long before = shard.engine.lastLsn().value();
         var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, Float.NaN}), Ids.of(1), FieldBlock.NONE, places(1));
         var rows = Wire.writeRows(new CollectionId(COLLECTION), batch, 9, writeId());
@@ -198,48 +198,48 @@ class ShardServiceIT extends PromotedShard {
             out.onCompleted();
         }));
         assertThat(shard.engine.lastLsn().value()).isEqualTo(before);
-        await().until(() -> shard.budget.taken() == 0); // released just after the response
+        await().until(() -> shard.budget.usedBytes() == 0); // released just after the response
     }
 
     @Test
-    void badReadsAreTheCallersError() {
+    void invalidReadsAreClientErrors() {
         assertInvalid("vector", () -> shard.stub().search(search(1, 1, 0).toBuilder().setVector(ByteString.copyFrom(new byte[7])).build()));
         assertInvalid("collection_id", () -> shard.stub().search(search(1, 1, 0).toBuilder().setOptions(SearchOptions.getDefaultInstance()).build()));
         assertInvalid("which", () -> read(1, request -> {}));
         assertInvalid("data", () -> batchSearch(ByteString.copyFrom(new byte[] {-1, -1, -1})));
-        assertRefusedWith(LynseError.NotFound.class, () -> shard.stub().describeCollection(DescribeCollectionRequest.newBuilder().setFence(readFence(1)).setCollectionId(99).build()));
-        assertRefusedWith(LynseError.InvalidArgument.class, () -> shard.stub().search(search(1, 1, 0).toBuilder().setVector(Wire.vector(new float[3])).build()));
+        assertRejectedWith(LynseError.NotFound.class, () -> shard.stub().describeCollection(DescribeCollectionRequest.newBuilder().setFence(readFence(1)).setCollectionId(99).build()));
+        assertRejectedWith(LynseError.InvalidArgument.class, () -> shard.stub().search(search(1, 1, 0).toBuilder().setVector(Wire.vector(new float[3])).build()));
     }
 
     @Test
-    void tooLargeIsRefusedBeforeItIsSent() throws IOException {
+    void rejectsOversizedWriteByItsHeader() throws IOException {
         shard.close();
         shard = new RunningShard(directory, ApiKeys.NONE, null, new GrpcSettings(true, 0, DataSize.ofKilobytes(64)), DataSize.ofKilobytes(100));
         shard.promoteAfterRestart(2);
-        assertRefused(() -> shard.write(header(2, EntryType.WRITE_ROWS_VALUE, 1, 70_000), List.of()), new LynseError.PayloadTooLarge(70_000, 65_536));
-        assertRefusedWith(LynseError.PayloadTooLarge.class, () -> batchSearch(ByteString.copyFrom(new byte[70_000])));
-        await().until(() -> shard.budget.taken() == 0); // released just after the response
+        assertRejected(() -> shard.write(header(2, EntryType.WRITE_ROWS_VALUE, 1, 70_000), List.of()), new LynseError.PayloadTooLarge(70_000, 65_536));
+        assertRejectedWith(LynseError.PayloadTooLarge.class, () -> batchSearch(ByteString.copyFrom(new byte[70_000])));
+        await().until(() -> shard.budget.usedBytes() == 0); // released just after the response
     }
 
     @Test
-    void aFullBudgetRefusesAndRecovers() throws IOException {
+    void fullMemoryBudgetRejectsWritesUntilReleased() throws IOException {
         shard.close();
         shard = new RunningShard(directory, ApiKeys.NONE, null, new GrpcSettings(true, 0, DataSize.ofKilobytes(64)), DataSize.ofKilobytes(100));
         shard.promoteAfterRestart(2);
         var slow = new RunningShard.Collector<WriteReply>();
         var held = shard.async().write(slow);
         held.onNext(WriteChunk.newBuilder().setHeader(header(2, EntryType.COMPACT_VALUE, 1, 60_000)).build());
-        await().until(() -> shard.budget.taken() == 60_000);
-        assertRefusedWith(LynseError.Overloaded.class, () -> shard.write(header(2, EntryType.COMPACT_VALUE, 1, 60_000), List.of()));
+        await().until(() -> shard.budget.usedBytes() == 60_000);
+        assertRejectedWith(LynseError.Overloaded.class, () -> shard.write(header(2, EntryType.COMPACT_VALUE, 1, 60_000), List.of()));
         held.onError(Status.CANCELLED.asException());
-        await().until(() -> shard.budget.taken() == 0);
+        await().until(() -> shard.budget.usedBytes() == 0);
         assertThat(add(2, List.of(RowId.of(1)), new float[][] {{1, 0}}).hasRows()).isTrue();
     }
 
     @Test
-    void aCallWithoutDeadlineIsRefused() {
-        var patient = ShardGrpc.newBlockingStub(shard.channel);
-        assertInvalid("deadline", () -> patient.search(search(1, 1, 0)));
-        assertInvalid("deadline", () -> patient.probe(ProbeRequest.getDefaultInstance()));
+    void rejectsCallWithoutDeadline() {
+        var withoutDeadline = ShardGrpc.newBlockingStub(shard.channel);
+        assertInvalid("deadline", () -> withoutDeadline.search(search(1, 1, 0)));
+        assertInvalid("deadline", () -> withoutDeadline.probe(ProbeRequest.getDefaultInstance()));
     }
 }

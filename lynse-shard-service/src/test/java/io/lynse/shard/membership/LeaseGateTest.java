@@ -23,10 +23,10 @@ class LeaseGateTest {
 
     private final AtomicLong last = new AtomicLong(7);
     private final AtomicLong applied = new AtomicLong(7);
-    private final LeaseGate gate = new LeaseGate(new Log(last::get, applied::get));
-    private final AtomicInteger begun = new AtomicInteger();
+    private final LeaseGate gate = new LeaseGate(new FakeProgress(last::get, applied::get));
+    private final AtomicInteger started = new AtomicInteger();
 
-    private record Log(LongSupplier end, LongSupplier done) implements LeaseGate.Progress {
+    private record FakeProgress(LongSupplier end, LongSupplier done) implements LeaseGate.Progress {
         @Override
         public Lsn last() {
             return new Lsn(end.getAsLong());
@@ -39,91 +39,91 @@ class LeaseGateTest {
     }
 
     @Test
-    void anEarlierLeaderChangesNothingOnceTheNextOneHasChangedSomething() {
+    void rejectsOldLeaseAfterChangeUnderNewLease() {
         assertThat(change(FIRST, done())).isCompleted();
         assertThat(change(NEXT, done())).isCompleted();
         assertConflict(() -> change(FIRST, done()));
-        assertThat(begun).hasValue(2);
+        assertThat(started).hasValue(2);
     }
 
     @Test
-    void norOnceTheNextOneHasLooked() {
-        gate.look(NEXT, at(0));
+    void rejectsOldLeaseAfterReadUnderNewLease() {
+        gate.awaitReadable(NEXT, inSeconds(0));
         assertConflict(() -> change(FIRST, done()));
-        assertConflict(() -> gate.look(FIRST, at(0)));
-        assertThat(begun).hasValue(0);
+        assertConflict(() -> gate.awaitReadable(FIRST, inSeconds(0)));
+        assertThat(started).hasValue(0);
     }
 
     @Test
-    void norOnceAProbeHasTold() {
-        gate.heard(NEXT);
-        gate.heard(FIRST);
+    void rejectsOldLeaseAfterProbeWithNewLease() {
+        gate.observe(NEXT);
+        gate.observe(FIRST);
         assertConflict(() -> change(FIRST, done()));
     }
 
     /** Otherwise the next leader's listing could miss a change that is applied just after it. */
     @Test
-    void theNextOneLooksWhenWhatTheEarlierOneBeganIsOver() throws InterruptedException {
-        var open = new CompletableFuture<String>();
-        change(FIRST, open);
-        assertThatThrownBy(() -> gate.look(NEXT, at(0)))
+    void readWaitsForRunningChangesOfOldLease() throws InterruptedException {
+        var running = new CompletableFuture<String>();
+        change(FIRST, running);
+        assertThatThrownBy(() -> gate.awaitReadable(NEXT, inSeconds(0)))
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
-        Thread looking = Thread.ofVirtual().start(() -> gate.look(NEXT, at(60)));
+        Thread reader = Thread.ofVirtual().start(() -> gate.awaitReadable(NEXT, inSeconds(60)));
         assertConflict(() -> change(FIRST, done()));
-        open.completeExceptionally(new IllegalStateException("rejected"));
-        looking.join();
+        running.completeExceptionally(new IllegalStateException("rejected"));
+        reader.join();
         assertThat(change(NEXT, done())).isCompleted();
     }
 
     /** The change has ended for its caller, but is in the log and may still be committed. */
     @Test
-    void aChangeOfUnknownOutcomeIsDecidedBeforeTheNextOneLooks() {
+    void readWaitsForChangeWithUnknownOutcome() {
         last.set(8);
         assertThatThrownBy(() -> change(FIRST, CompletableFuture.failedFuture(new LynseException(new LynseError.OutcomeUnknown("late")))).join())
                 .hasCauseInstanceOf(LynseException.class);
-        assertThatThrownBy(() -> gate.look(NEXT, at(0)))
+        assertThatThrownBy(() -> gate.awaitReadable(NEXT, inSeconds(0)))
                 .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class))
                 .hasMessageContaining("up to LSN 8");
         assertThat(change(NEXT, done())).as("a change follows it in the log and need not wait").isCompleted();
-        var looking = CompletableFuture.runAsync(() -> gate.look(NEXT, at(60)));
+        var reader = CompletableFuture.runAsync(() -> gate.awaitReadable(NEXT, inSeconds(60)));
         applied.set(8);
-        looking.join();
+        reader.join();
     }
 
     /** Otherwise a read on a busy group would never finish. */
     @Test
-    void whatComesWhileItLooksIsNotWaitedFor() {
+    void readDoesNotWaitForLaterEntries() {
         var end = new AtomicLong(7);
-        new LeaseGate(new Log(end::incrementAndGet, () -> end.get() < 10 ? 7 : 8)).look(NEXT, at(60));
+        new LeaseGate(new FakeProgress(end::incrementAndGet, () -> end.get() < 10 ? 7 : 8)).awaitReadable(NEXT, inSeconds(60));
         assertThat(end).hasValueLessThan(20);
     }
 
     /** A deposed primary truncates the uncommitted tail of its log. */
     @Test
-    void nobodyWaitsForWhatWasCutOff() {
-        var asked = new AtomicInteger();
-        new LeaseGate(new Log(() -> asked.getAndIncrement() == 0 ? 8 : 7, applied::get)).look(NEXT, at(60));
-        assertThat(asked).hasValue(2);
+    void readDoesNotWaitForTruncatedEntries() {
+        var calls = new AtomicInteger();
+        new LeaseGate(new FakeProgress(() -> calls.getAndIncrement() == 0 ? 8 : 7, applied::get)).awaitReadable(NEXT, inSeconds(60));
+        assertThat(calls).hasValue(2);
     }
 
     @Test
-    void aChangeThatDoesNotBeginKeepsNobodyOut() {
-        assertThatThrownBy(() -> gate.change(FIRST, at(0), () -> {
+    void changeThatFailsToStartDoesNotBlockNewLease() {
+        assertThatThrownBy(() -> gate.runChange(FIRST, inSeconds(0), () -> {
             throw new IllegalStateException("failed to start");
         })).hasMessage("failed to start");
-        gate.look(NEXT, at(0));
+        gate.awaitReadable(NEXT, inSeconds(0));
     }
 
     @Test
-    void whatOneLeaderBeginsDoesNotHoldUpItself() {
+    void runningChangeDoesNotBlockSameLease() {
         change(FIRST, new CompletableFuture<>());
-        gate.look(FIRST, at(0));
+        gate.awaitReadable(FIRST, inSeconds(0));
         assertThat(change(FIRST, done())).isCompleted();
     }
 
     private CompletableFuture<String> change(LeaseEpoch lease, CompletableFuture<String> change) {
-        return gate.change(lease, at(0), () -> {
-            begun.incrementAndGet();
+        return gate.runChange(lease, inSeconds(0), () -> {
+            started.incrementAndGet();
             return change;
         });
     }
@@ -132,7 +132,7 @@ class LeaseGateTest {
         return CompletableFuture.completedFuture("done");
     }
 
-    private static Deadline at(int seconds) {
+    private static Deadline inSeconds(int seconds) {
         return Deadline.after(Duration.ofSeconds(seconds));
     }
 

@@ -25,55 +25,55 @@ class NodeMembershipIT {
     Path directory;
 
     @Test
-    void whatItBecameIsOnDisk() throws IOException {
+    void persistsStateTransitions() throws IOException {
         NodeMembership node = open();
-        node.become(member(new Epoch(5)));
-        assertThat(onDisk()).isEqualTo(member(new Epoch(5)).standing()).isEqualTo(node.situation().standing());
-        assertThat(open().situation()).as("a restart keeps the assignment but leads no epoch").isEqualTo(Situation.started(ME, node.situation().standing()));
+        node.transitionTo(member(new Epoch(5)));
+        assertThat(onDisk()).isEqualTo(member(new Epoch(5)).persistent()).isEqualTo(node.state().persistent());
+        assertThat(open().state()).as("a restart keeps the assignment but leads no epoch").isEqualTo(RuntimeState.started(ME, node.state().persistent()));
     }
 
     @Test
-    void aMemberNamesItsCoordinatorToTheWrongDoor() throws IOException {
+    void memberRejectsDirectWriteAndNamesItsCoordinator() throws IOException {
         NodeMembership node = open();
-        assertThat(node.<Epoch>alone(epoch -> epoch)).isEqualTo(new Epoch(1));
-        node.become(member(new Epoch(5)));
-        assertThatThrownBy(() -> node.alone(epoch -> epoch)).hasMessageContaining("http://door");
+        assertThat(node.<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(1));
+        node.transitionTo(member(new Epoch(5)));
+        assertThatThrownBy(() -> node.appendStandalone(epoch -> epoch)).hasMessageContaining("http://door");
         NodeMembership restarted = open();
-        assertThatThrownBy(() -> restarted.alone(epoch -> epoch)).hasMessageContaining("http://door");
+        assertThatThrownBy(() -> restarted.appendStandalone(epoch -> epoch)).hasMessageContaining("http://door");
     }
 
     @Test
-    void nothingIsAppendedAloneWhileItJoins() throws IOException {
+    void rejectsStandaloneAppendWhileJoining() throws IOException {
         NodeMembership node = open();
         node.beginJoining();
-        assertThatThrownBy(() -> node.alone(epoch -> epoch)).hasMessageContaining("joining");
-        node.giveUpJoining();
-        assertThat(node.<Epoch>alone(epoch -> epoch)).isEqualTo(new Epoch(1));
+        assertThatThrownBy(() -> node.appendStandalone(epoch -> epoch)).hasMessageContaining("joining");
+        node.abortJoining();
+        assertThat(node.<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(1));
     }
 
     @Test
-    void onItsOwnARestartTakesTheNextEpoch() throws IOException {
-        assertThat(open().<Epoch>alone(epoch -> epoch)).isEqualTo(new Epoch(1));
-        assertThat(open().<Epoch>alone(epoch -> epoch)).isEqualTo(new Epoch(2));
+    void standaloneRestartClaimsNextEpoch() throws IOException {
+        assertThat(open().<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(1));
+        assertThat(open().<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(2));
     }
 
     @Test
-    void aDamagedFileIsNamedAndNothingIsGuessed() throws IOException {
-        open().become(member(new Epoch(5)));
+    void corruptFileFailsOpenAndIsNamed() throws IOException {
+        open().transitionTo(member(new Epoch(5)));
         Path file = directory.resolve("membership");
-        byte[] whole = Files.readAllBytes(file);
-        for (int at = 0; at < whole.length; at++) {
-            byte[] damaged = whole.clone();
-            damaged[at] ^= 1;
-            Files.write(file, damaged);
+        byte[] intact = Files.readAllBytes(file);
+        for (int at = 0; at < intact.length; at++) {
+            byte[] corrupt = intact.clone();
+            corrupt[at] ^= 1;
+            Files.write(file, corrupt);
             assertThatThrownBy(this::open).as("byte %d", at).isInstanceOf(IOException.class).hasMessageContaining(file.toString());
         }
-        Files.write(file, java.util.Arrays.copyOf(whole, whole.length - 1));
+        Files.write(file, java.util.Arrays.copyOf(intact, intact.length - 1));
         assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file.toString());
     }
 
     @Test
-    void aLogWithoutItsFenceIsNotOpened() {
+    void missingFileFailsOpenIfLogHasEntries() {
         assertThatThrownBy(() -> NodeMembership.open(directory, ME, true))
                 .isInstanceOf(IOException.class).hasMessageContaining("membership is missing");
     }
@@ -82,16 +82,16 @@ class NodeMembershipIT {
         return NodeMembership.open(directory, ME, false);
     }
 
-    private Standing onDisk() {
+    private PersistentState onDisk() {
         try {
-            return new StandingFile(directory).read().orElseThrow();
+            return new MembershipFile(directory).read().orElseThrow();
         } catch (IOException unreadable) {
             throw new AssertionError(unreadable);
         }
     }
 
-    private static Situation member(Epoch led) {
-        return new Situation(ME, new Standing(new Standing.Place(view(led.value(), 10), "http://me"), led, led), led);
+    private static RuntimeState member(Epoch led) {
+        return new RuntimeState(ME, new PersistentState(new PersistentState.Assignment(view(led.value(), 10), "http://me"), led, led), led);
     }
 
     private static GroupView view(long epoch, long metaEpoch) {

@@ -12,14 +12,14 @@ class OwnerSettingsTest {
 
     /** Ratis uses one setting for two things: how long a leader that stepped down waits before it requests votes, although it may have the longest log, and the process pause after which a leader steps down. */
     @Test
-    void aLeaderOutlastsAPauseAndStandsAgainSoon() {
+    void stepDownWaitIsBetweenMinAndMaxElectionTimeout() {
         var properties = OwnerSettings.DEFAULT.properties(Path.of("metadata"));
         assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties))
                 .isGreaterThan(RaftServerConfigKeys.Rpc.timeoutMin(properties)).isLessThan(RaftServerConfigKeys.Rpc.timeoutMax(properties));
     }
 
     @Test
-    void whatCannotBeIsRefused() {
+    void rejectsInvalidSettings() {
         assertThatThrownBy(() -> new OwnerSettings(Duration.ofMillis(9), 1)).hasMessageContaining("10 ms");
         assertThatThrownBy(() -> new OwnerSettings(Duration.ofSeconds(1), 0)).hasMessageContaining("at least one entry");
     }

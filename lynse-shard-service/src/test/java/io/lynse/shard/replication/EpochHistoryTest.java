@@ -29,10 +29,10 @@ class EpochHistoryTest {
     @ParameterizedTest(name = "{0}")
     @FieldSource("SHARED")
     void keepsTheEarlierEndOfTheLastSharedEpoch(String when, EpochHistory follower, EpochHistory primary, long keep) {
-        assertThat(EpochHistory.shared(follower, primary)).isEqualTo(new Lsn(keep));
+        assertThat(EpochHistory.lastSharedLsn(follower, primary)).isEqualTo(new Lsn(keep));
     }
 
-    static final List<Arguments> CUT = List.of(
+    static final List<Arguments> TRUNCATIONS = List.of(
             arguments("at the end of the log", 9, history(1, 5, 3, 9)),
             arguments("inside an epoch", 7, history(1, 5, 3, 7)),
             arguments("at the end of an epoch", 5, history(1, 5)),
@@ -40,17 +40,17 @@ class EpochHistoryTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TRUNCATIONS")
-    void cuts(String where, long keep, EpochHistory expected) {
-        assertThat(history(1, 5, 3, 9).cutTo(new Lsn(keep))).isEqualTo(expected);
+    void truncates(String where, long keep, EpochHistory expected) {
+        assertThat(history(1, 5, 3, 9).truncatedTo(new Lsn(keep))).isEqualTo(expected);
     }
 
     @Test
-    void growsByTheNextEntryAlone() {
+    void appendsOnlyTheNextEntry() {
         EpochHistory history = history(1, 5);
-        assertThat(history.with(new Epoch(1), new Lsn(6))).isEqualTo(history(1, 6));
-        assertThat(history.with(new Epoch(2), new Lsn(6))).isEqualTo(history(1, 5, 2, 6));
-        assertThatThrownBy(() -> history.with(new Epoch(1), new Lsn(7))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> history(2, 5).with(new Epoch(1), new Lsn(6))).isInstanceOf(IllegalArgumentException.class);
+        assertThat(history.withEntry(new Epoch(1), new Lsn(6))).isEqualTo(history(1, 6));
+        assertThat(history.withEntry(new Epoch(2), new Lsn(6))).isEqualTo(history(1, 5, 2, 6));
+        assertThatThrownBy(() -> history.withEntry(new Epoch(1), new Lsn(7))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> history(2, 5).withEntry(new Epoch(1), new Lsn(6))).isInstanceOf(IllegalArgumentException.class);
     }
 
     /** Builds a history from alternating epochs and their last LSNs. */

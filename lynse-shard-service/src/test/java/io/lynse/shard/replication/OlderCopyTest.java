@@ -8,19 +8,19 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.CopyState;
+import io.lynse.model.DataIntegrity;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
 import io.lynse.model.ShardGroupId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
-import io.lynse.shard.replication.ReplicationMessage.Damaged;
+import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import io.lynse.shard.replication.ReplicationMessage.TakeFiles;
+import io.lynse.shard.replication.ReplicationMessage.SnapshotRequired;
 import io.lynse.storage.log.EpochEnd;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,60 +45,60 @@ class OlderCopyTest {
     private long now;
 
     @Test
-    void aPrimaryThatLacksWhatAnActiveMemberHasAppliedLeadsNoMoreAndLeavesThatCopyAlone() {
+    void primaryBehindInSyncMemberStepsDownAndKeepsThatMembersData() {
         MemberCore a = restored(ReplicaState.ACTIVE);
-        assertThat(on(a, better(1))).singleElement().isInstanceOfSatisfying(Effect.GiveUp.class, given -> assertThat(given.state()).isEqualTo(CopyState.LOST));
+        assertThat(on(a, reportAhead(1))).singleElement().isInstanceOfSatisfying(Effect.MarkForRebuild.class, marked -> assertThat(marked.state()).isEqualTo(DataIntegrity.LOST));
         assertThat(a.report(now).leads()).isFalse();
-        assertThat(a.report(now).copy()).as("the node must not be promoted again, even while B is down").isEqualTo(CopyState.LOST);
-        assertThat(a.report(now).trouble()).contains("old copy", B.toString());
+        assertThat(a.report(now).integrity()).as("the node must not be promoted again, even while B is down").isEqualTo(DataIntegrity.LOST);
+        assertThat(a.report(now).problem()).contains("old copy", B.toString());
     }
 
     @Test
-    void whoWasMarkedStaleWhileItWasAwayIsMadeActiveFirst() {
+    void staleMemberThatIsAheadRejoinsInSyncSetFirst() {
         MemberCore a = restored(ReplicaState.ACTIVE);
         assertThat(on(a, new Event.ConnectionRefused(B))).contains(new Effect.Propose(new Command.MarkStale(GROUP, B, E2, 1, lsn(2))));
         assertThat(on(a, new Event.GroupRead(group(2, ReplicaState.STALE)))).isEmpty();
-        assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2)));
-        assertThat(on(a, write())).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.answer()).isInstanceOf(Answer.Refused.class));
+        assertThat(on(a, reportAhead(1))).containsExactly(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2)));
+        assertThat(on(a, write())).singleElement().isInstanceOfSatisfying(Effect.Reply.class, refused -> assertThat(refused.result()).isInstanceOf(RequestResult.Rejected.class));
         now += 5 * SECOND;
         assertThat(on(a, new Event.Tick())).as("B is never marked stale, however long the proposal takes")
                 .contains(new Effect.Propose(new Command.MarkActive(GROUP, B, E2, 2))).noneMatch(effect -> effect instanceof Effect.Propose(Command.MarkStale _));
-        assertThat(on(a, new Event.GroupRead(group(3, ReplicaState.ACTIVE)))).anyMatch(effect -> effect instanceof Effect.GiveUp);
+        assertThat(on(a, new Event.GroupRead(group(3, ReplicaState.ACTIVE)))).anyMatch(effect -> effect instanceof Effect.MarkForRebuild);
         assertThat(a.report(now).leads()).isFalse();
     }
 
     /** C has caught up with A and lacks the same entries. If C were promoted, the entries that only B has would be lost. */
     @Test
-    void whoFollowedTheOlderCopyIsLeftOutBeforeItIsGivenUp() {
+    void followerOfRestoredPrimaryIsMarkedStaleBeforePrimaryStepsDown() {
         MemberCore a = restored(ReplicaState.ACTIVE, replica(C, ReplicaState.STALE));
         on(a, new Event.Received(C, new Report(F2, 2, new EpochHistory(List.of(new EpochEnd(E1, lsn(2)))), lsn(2))));
         assertThat(on(a, new Event.Received(C, new Ack(F2, 2, lsn(2), lsn(3), 0)))).contains(new Effect.Propose(new Command.MarkActive(GROUP, C, E2, 1)));
         on(a, new Event.GroupRead(group(2, ReplicaState.ACTIVE, new ReplicaImage(C, ReplicaState.ACTIVE))));
-        assertThat(on(a, better(1))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, C, E2, 2, lsn(2))));
-        assertThat(on(a, new Event.GroupRead(group(3, ReplicaState.ACTIVE, new ReplicaImage(C, ReplicaState.STALE))))).anyMatch(effect -> effect instanceof Effect.GiveUp);
+        assertThat(on(a, reportAhead(1))).containsExactly(new Effect.Propose(new Command.MarkStale(GROUP, C, E2, 2, lsn(2))));
+        assertThat(on(a, new Event.GroupRead(group(3, ReplicaState.ACTIVE, new ReplicaImage(C, ReplicaState.STALE))))).anyMatch(effect -> effect instanceof Effect.MarkForRebuild);
     }
 
     @Test
-    void whereBothHaveWhatTheOtherLacksAPersonDecides() {
-        MemberCore a = wroteAlone();
-        assertThat(on(a, better(1))).isEmpty();
+    void forkedLogsAreLeftForOperatorToResolve() {
+        MemberCore a = primaryWithForkedLog();
+        assertThat(on(a, reportAhead(1))).isEmpty();
         assertThat(a.report(now).leads()).isTrue();
-        assertThat(a.report(now).divergence()).isNotNull().satisfies(fork -> assertThat(fork.with()).containsExactly(B));
+        assertThat(a.report(now).divergence()).isNotNull().satisfies(fork -> assertThat(fork.members()).containsExactly(B));
 
         now += SECOND;
         assertThat(on(a, new Event.Tick())).contains(new Effect.Send(B, new Hello(F2, 2, B)));
-        assertThat(on(a, new Event.Received(B, new Damaged(F2, 2)))).as("rebuilt by an operator").contains(new Effect.Send(B, new TakeFiles(F2, 2)));
+        assertThat(on(a, new Event.Received(B, new Corrupt(F2, 2)))).as("rebuilt by an operator").contains(new Effect.Send(B, new SnapshotRequired(F2, 2)));
         assertThat(a.report(now).divergence()).isNull();
     }
 
     @Test
-    void afterAForcedPromotionWhatTheOthersHaveAppliedIsGivenUp() {
-        assertThat(on(restored(ReplicaState.STALE), better(1))).containsExactly(new Effect.Send(B, new TakeFiles(F2, 1)));
+    void memberThatIsAheadIsRebuiltAfterForcedPromotion() {
+        assertThat(on(restored(ReplicaState.STALE), reportAhead(1))).containsExactly(new Effect.Send(B, new SnapshotRequired(F2, 1)));
     }
 
     /** B never had LSN 2, which the primary knows to be committed. So B is the member that was restored, to a state before a forced promotion. */
     @Test
-    void aMemberWithAnotherHistoryIsFilledAnew() {
+    void memberWithDifferentHistoryIsRebuilt() {
         var found = new EpochHistory(List.of(new EpochEnd(E1, lsn(1)), new EpochEnd(E2, lsn(2))));
         MemberCore a = promoted(found, E2, new Epoch(3), ReplicaState.ACTIVE);
         var fence = new Fence(GROUP, new Epoch(3));
@@ -116,35 +116,35 @@ class OlderCopyTest {
      * @param history the history of A's log, all of which is applied
      */
     private MemberCore promoted(EpochHistory history, Epoch led, Epoch next, ReplicaState stateOfB, GroupView.Replica... others) {
-        var found = new MemberLog.Found(lsn(1), history, history.last(), Map.of(), Map.of());
-        var standing = new Standing(new Standing.Place(view(led, 1, ReplicaState.ACTIVE), A.uri()), led, led);
-        var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), standing, found, now);
-        on(core, new Event.ViewSeen(view(led, 1, ReplicaState.ACTIVE), A.uri())); // the probe on which the coordinator decides the promotion
-        assertThat(on(core, new Event.ViewSeen(view(next, 2, stateOfB, others), A.uri()))).contains(new Effect.Send(B, new Hello(new Fence(GROUP, next), 1, B)));
+        var found = new MemberLog.Recovered(lsn(1), history, history.last(), Map.of(), Map.of());
+        var persisted = new PersistentState(new PersistentState.Assignment(view(led, 1, ReplicaState.ACTIVE), A.uri()), led, led);
+        var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), persisted, found, now);
+        on(core, new Event.ViewReceived(view(led, 1, ReplicaState.ACTIVE), A.uri())); // the probe on which the coordinator decides the promotion
+        assertThat(on(core, new Event.ViewReceived(view(next, 2, stateOfB, others), A.uri()))).contains(new Effect.Send(B, new Hello(new Fence(GROUP, next), 1, B)));
         return core;
     }
 
     /** Returns a primary that has marked B stale and then acknowledged a different entry at LSN 3. */
-    private MemberCore wroteAlone() {
+    private MemberCore primaryWithForkedLog() {
         MemberCore a = restored(ReplicaState.ACTIVE);
         on(a, new Event.ConnectionRefused(B));
         on(a, new Event.GroupRead(group(2, ReplicaState.STALE)));
         on(a, write());
-        assertThat(on(a, new Event.Forced(lsn(3)))).contains(new Effect.Apply(lsn(3)));
+        assertThat(on(a, new Event.Fsynced(lsn(3)))).contains(new Effect.Apply(lsn(3)));
         return a;
     }
 
-    private static Event better(long stream) {
+    private static Event reportAhead(long stream) {
         return new Event.Received(B, new Report(F2, stream, new EpochHistory(List.of(new EpochEnd(E1, lsn(5)))), lsn(5)));
     }
 
     private static Event write() {
-        return new Event.Write(1, F2, new WriteId(1, 1), new Text("x"), 1, Duration.ofMinutes(1).toNanos());
+        return new Event.Write(1, F2, new RequestKey(1, 1), new Text("x"), 1, Duration.ofMinutes(1).toNanos());
     }
 
     private List<Effect> on(MemberCore core, Event event) {
         var effects = new ArrayList<>(core.on(event, now));
-        effects.removeIf(effect -> effect instanceof Effect.Note || effect instanceof Effect.StopShipping);
+        effects.removeIf(effect -> effect instanceof Effect.LogMessage || effect instanceof Effect.StopShipping);
         return effects;
     }
 

@@ -9,9 +9,9 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Rows;
-import io.lynse.storage.snapshot.CopyContents;
-import io.lynse.storage.snapshot.GivenCheckpoint;
-import io.lynse.storage.snapshot.IncomingFiles.Missing;
+import io.lynse.storage.snapshot.SnapshotContents;
+import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,30 +30,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** Rebuilds a member from a snapshot source that injects every kind of failure. */
 class CatchUpIT {
 
-    private static final int PIECE_BYTES = 5_000;
+    private static final int CHUNK_BYTES = 5_000;
 
     @TempDir
     Path temporary;
 
     private FilledEngine source;
-    private Engine taker;
-    private GivenFiles given;
+    private Engine receiver;
+    private SnapshotLeases leases;
     private CatchUp catchUp;
-    private final AtomicInteger pieces = new AtomicInteger();
+    private final AtomicInteger chunks = new AtomicInteger();
 
     @BeforeEach
     void open() {
         source = new FilledEngine(temporary.resolve("source"));
-        taker = Engine.open(EngineSettings.of(temporary.resolve("taker")));
-        given = new GivenFiles(source.engine.storage()::give, CatchUpSettings.DEFAULT, System::nanoTime);
-        catchUp = new CatchUp(taker.storage(), CatchUpSettings.DEFAULT);
+        receiver = Engine.open(EngineSettings.of(temporary.resolve("taker")));
+        leases = new SnapshotLeases(source.engine.storage()::leaseSnapshot, CatchUpSettings.DEFAULT, System::nanoTime);
+        catchUp = new CatchUp(receiver.storage(), CatchUpSettings.DEFAULT);
     }
 
     @AfterEach
     void close() {
         catchUp.close();
-        given.close();
-        taker.close();
+        leases.close();
+        receiver.close();
         source.close();
     }
 
@@ -64,113 +64,113 @@ class CatchUpIT {
          *
          * @param number the sequence number of the chunk across all calls
          */
-        void before(int number, String checkpoint, ByteBuffer piece);
+        void before(int number, String checkpoint, ByteBuffer chunk);
     }
 
-    private final class Faulty implements Giver {
+    private final class FaultySource implements RemoteSnapshotSource {
 
         private final Fault fault;
-        final AtomicInteger held = new AtomicInteger();
-        final AtomicInteger kept = new AtomicInteger();
+        final AtomicInteger acquisitions = new AtomicInteger();
+        final AtomicInteger renewals = new AtomicInteger();
 
-        Faulty(Fault fault) {
+        FaultySource(Fault fault) {
             this.fault = fault;
         }
 
         @Override
-        public Held hold(boolean anew) {
-            held.incrementAndGet();
-            GivenFiles.Held one = given.hold(taker.nodeId(), anew);
-            return new Held(one.id(), one.checkpoint().list());
+        public Lease acquireLease(boolean forceNew) {
+            acquisitions.incrementAndGet();
+            SnapshotLeases.Lease lease = leases.acquire(receiver.nodeId(), forceNew);
+            return new Lease(lease.id(), lease.checkpoint().manifest());
         }
 
         @Override
-        public void fetch(String id, List<Missing> wanted, Pieces to) {
-            for (Missing each : wanted) {
-                ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-                for (long at = each.from(), end = at + each.bytes(); at < end; at += piece.limit()) {
-                    GivenCheckpoint checkpoint = given.find(id).checkpoint();
-                    checkpoint.read(each.file(), at, piece.clear().limit((int) Math.min(PIECE_BYTES, end - at)));
-                    piece.flip();
-                    fault.before(pieces.incrementAndGet(), id, piece);
-                    to.take(each.file(), at, piece.duplicate());
+        public void fetch(String id, List<MissingRange> ranges, ChunkConsumer consumer) {
+            for (MissingRange each : ranges) {
+                ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+                for (long at = each.from(), end = at + each.bytes(); at < end; at += chunk.limit()) {
+                    SnapshotLease checkpoint = leases.renew(id).checkpoint();
+                    checkpoint.read(each.file(), at, chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at)));
+                    chunk.flip();
+                    fault.before(chunks.incrementAndGet(), id, chunk);
+                    consumer.accept(each.file(), at, chunk.duplicate());
                 }
             }
         }
 
         @Override
-        public void keep(String id) {
-            given.find(id);
-            kept.incrementAndGet();
+        public void renewLease(String id) {
+            leases.renew(id);
+            renewals.incrementAndGet();
         }
 
         @Override
-        public void release(String id) {
-            given.release(id);
+        public void releaseLease(String id) {
+            leases.release(id);
         }
     }
 
-    private CopyContents fetched(Giver giver) throws Exception {
-        var done = new CompletableFuture<CopyContents>();
-        catchUp.fetch(giver, 3, done::complete);
+    private SnapshotContents fetchSnapshot(RemoteSnapshotSource snapshotSource) throws Exception {
+        var done = new CompletableFuture<SnapshotContents>();
+        catchUp.fetch(snapshotSource, 3, done::complete);
         return done.get(60, TimeUnit.SECONDS);
     }
 
-    private void installed(CopyContents contents) {
+    private void installAndVerify(SnapshotContents contents) {
         catchUp.install(3);
-        assertThat(taker.appliedLsn()).isEqualTo(contents.applied());
-        FilledEngine.same(FilledEngine.rows(taker), FilledEngine.rows(source.engine));
+        assertThat(receiver.appliedLsn()).isEqualTo(contents.applied());
+        FilledEngine.assertSameRows(FilledEngine.rows(receiver), FilledEngine.rows(source.engine));
         assertThat(catchUp.progress()).isEqualTo(CatchUpProgress.NONE);
     }
 
     @Test
-    void aPieceThatCameInDamagedComesAgain() throws Exception {
-        var giver = new Faulty((number, _, piece) -> {
-            if (number % 10 == 3 && number < 50) piece.put(0, (byte) ~piece.get(0));
+    void corruptChunkIsFetchedAgain() throws Exception {
+        var snapshotSource = new FaultySource((number, _, chunk) -> {
+            if (number % 10 == 3 && number < 50) chunk.put(0, (byte) ~chunk.get(0));
         });
-        installed(fetched(giver));
-        assertThat(giver.held.get()).isGreaterThan(1);
+        installAndVerify(fetchSnapshot(snapshotSource));
+        assertThat(snapshotSource.acquisitions.get()).isGreaterThan(1);
     }
 
     @Test
-    void itGoesOnWhereTheConnectionBroke() throws Exception {
-        long all;
-        try (GivenCheckpoint whole = source.engine.storage().give(taker.nodeId())) {
-            all = whole.list().files().stream().mapToLong(file -> (file.bytes() + PIECE_BYTES - 1) / PIECE_BYTES).sum();
+    void resumesAfterConnectionFailure() throws Exception {
+        long totalChunks;
+        try (SnapshotLease snapshot = source.engine.storage().leaseSnapshot(receiver.nodeId())) {
+            totalChunks = snapshot.manifest().files().stream().mapToLong(file -> (file.bytes() + CHUNK_BYTES - 1) / CHUNK_BYTES).sum();
         }
-        installed(fetched(new Faulty((number, _, _) -> {
+        installAndVerify(fetchSnapshot(new FaultySource((number, _, _) -> {
             if (number == 4 || number == 9) throw new LynseException(new LynseError.Unavailable("the connection broke", Duration.ZERO));
         })));
-        assertThat(pieces.get()).as("chunks sent").isEqualTo((int) all + 2);
+        assertThat(chunks.get()).as("chunks sent").isEqualTo((int) totalChunks + 2);
     }
 
     /** This happens, for example, when the source runs low on disk space. */
     @Test
-    void aCheckpointThatTheGiverGaveUpIsReplacedByItsNext() throws Exception {
-        CopyContents contents = fetched(new Faulty((number, id, _) -> {
+    void revokedLeaseIsReplacedByNewerSnapshot() throws Exception {
+        SnapshotContents contents = fetchSnapshot(new FaultySource((number, id, _) -> {
             if (number != 6) return;
             source.write(2000, 10);
-            given.release(id);
+            leases.release(id);
         }));
         assertThat(contents.applied()).isEqualTo(source.engine.appliedLsn());
-        installed(contents);
+        installAndVerify(contents);
     }
 
     @Test
-    void theGiverWritesMeanwhile() throws Exception {
+    void writesOnSourceDoNotAffectSnapshot() throws Exception {
         Rows before = FilledEngine.rows(source.engine);
-        CopyContents contents = fetched(new Faulty((number, _, _) -> source.write(number % 100, 3)));
+        SnapshotContents contents = fetchSnapshot(new FaultySource((number, _, _) -> source.write(number % 100, 3)));
         catchUp.install(3);
-        FilledEngine.same(FilledEngine.rows(taker), before);
+        FilledEngine.assertSameRows(FilledEngine.rows(receiver), before);
         assertThat(contents.applied()).isLessThan(source.engine.appliedLsn());
         assertThat(source.engine.log().firstLsn()).isLessThanOrEqualTo(contents.applied().next());
     }
 
     @Test
-    void anotherStreamEndsTheFetchAndGoesOnWithWhatCame() throws Exception {
+    void newStreamCancelsFetchAndReusesStagedData() throws Exception {
         var reached = new CountDownLatch(1);
-        var told = new AtomicInteger();
-        catchUp.fetch(new Faulty((number, _, _) -> {
+        var callbacks = new AtomicInteger();
+        catchUp.fetch(new FaultySource((number, _, _) -> {
             if (number < 8) return;
             reached.countDown();
             try {
@@ -178,66 +178,66 @@ class CatchUpIT {
             } catch (InterruptedException cancelled) {
                 throw new LynseException(new LynseError.Unavailable("cancelled", Duration.ZERO));
             }
-        }), 2, _ -> told.incrementAndGet());
+        }), 2, _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(catchUp.progress().phase()).isEqualTo(CatchUpProgress.Phase.FETCHING);
-        long here = catchUp.progress().bytesDone();
-        assertThat(here).isPositive();
-        CopyContents contents = fetched(new Faulty((_, _, _) -> {}));
+        long stagedBytes = catchUp.progress().bytesDone();
+        assertThat(stagedBytes).isPositive();
+        SnapshotContents contents = fetchSnapshot(new FaultySource((_, _, _) -> {}));
         assertThatThrownBy(() -> catchUp.install(2)).isInstanceOf(IllegalStateException.class);
         assertThat(catchUp.progress().phase()).isEqualTo(CatchUpProgress.Phase.FETCHED);
-        installed(contents);
-        assertThat(told.get()).isZero();
+        installAndVerify(contents);
+        assertThat(callbacks.get()).isZero();
     }
 
     /** Two fetches must never write to the same directory. */
     @Test
-    void theNextFetchBeginsWhenTheOneBeforeHasEndedHoweverDeafItsGiverIs() throws Exception {
+    void nextFetchWaitsForUninterruptiblePreviousFetch() throws Exception {
         var reached = new CountDownLatch(1);
-        var goesOn = new Semaphore(0);
-        var told = new AtomicInteger();
-        catchUp.fetch(new Faulty((number, _, _) -> {
+        var resume = new Semaphore(0);
+        var callbacks = new AtomicInteger();
+        catchUp.fetch(new FaultySource((number, _, _) -> {
             if (number != 8) return;
             reached.countDown();
-            goesOn.acquireUninterruptibly(); // this chunk is still delivered afterwards
-        }), 2, _ -> told.incrementAndGet());
+            resume.acquireUninterruptibly(); // this chunk is still delivered afterwards
+        }), 2, _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(taker.storage()::incoming).isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(receiver.storage()::snapshotReceiver).isInstanceOfSatisfying(LynseException.class, rejected -> assertThat(rejected.error()).isInstanceOf(LynseError.Conflict.class));
 
-        var next = new Faulty((_, _, _) -> {});
-        var done = new CompletableFuture<CopyContents>();
-        Thread begins = Thread.ofPlatform().start(() -> catchUp.fetch(next, 3, done::complete));
-        await().atMost(Duration.ofMinutes(1)).until(() -> begins.getState() == Thread.State.WAITING);
-        assertThat(next.held.get()).isZero();
-        goesOn.release();
-        installed(done.get(60, TimeUnit.SECONDS));
-        assertThat(told.get()).isZero();
+        var next = new FaultySource((_, _, _) -> {});
+        var done = new CompletableFuture<SnapshotContents>();
+        Thread starter = Thread.ofPlatform().start(() -> catchUp.fetch(next, 3, done::complete));
+        await().atMost(Duration.ofMinutes(1)).until(() -> starter.getState() == Thread.State.WAITING);
+        assertThat(next.acquisitions.get()).isZero();
+        resume.release();
+        installAndVerify(done.get(60, TimeUnit.SECONDS));
+        assertThat(callbacks.get()).isZero();
     }
 
     /** The lease retains the log after the snapshot, which this member still has to replicate. */
     @Test
-    void theGiverIsToldOfAnInstalledCopyUntilNothingOfItIsNeeded() throws Exception {
-        var hasty = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
+    void leaseIsRenewedAfterInstallUntilDiscarded() throws Exception {
+        var shortLease = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
         var now = new AtomicLong();
-        given.close();
-        given = new GivenFiles(source.engine.storage()::give, hasty, now::get);
-        catchUp = new CatchUp(taker.storage(), hasty);
-        var giver = new Faulty((_, _, _) -> {});
-        installed(fetched(giver));
+        leases.close();
+        leases = new SnapshotLeases(source.engine.storage()::leaseSnapshot, shortLease, now::get);
+        catchUp = new CatchUp(receiver.storage(), shortLease);
+        var snapshotSource = new FaultySource((_, _, _) -> {});
+        installAndVerify(fetchSnapshot(snapshotSource));
         for (int time = 0; time < 3; time++) {
-            int before = giver.kept.get();
-            await().atMost(Duration.ofMinutes(1)).until(() -> giver.kept.get() >= before + 2); // the second renewal started after the last clock step
-            now.addAndGet(hasty.patience().toNanos());
-            given.lapse();
-            assertThat(given.count()).isEqualTo(1);
+            int before = snapshotSource.renewals.get();
+            await().atMost(Duration.ofMinutes(1)).until(() -> snapshotSource.renewals.get() >= before + 2); // the second renewal started after the last clock step
+            now.addAndGet(shortLease.leaseTimeout().toNanos());
+            leases.expireLeases();
+            assertThat(leases.count()).isEqualTo(1);
         }
         catchUp.discard();
-        assertThat(given.count()).isZero();
+        assertThat(leases.count()).isZero();
     }
 
     @Test
-    void whatIsWantedNoMoreIsRemoved() throws Exception {
-        fetched(new Faulty((_, _, _) -> {}));
+    void discardDeletesStagedData() throws Exception {
+        fetchSnapshot(new FaultySource((_, _, _) -> {}));
         catchUp.discard();
         assertThat(temporary.resolve("taker/incoming")).doesNotExist();
         assertThatThrownBy(() -> catchUp.install(3)).isInstanceOf(IllegalStateException.class);

@@ -14,7 +14,7 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
@@ -47,14 +47,14 @@ final class FilledEngine implements AutoCloseable {
 
     private void apply(EntryType type, MessageLite message) {
         var applied = engine.submit(new Epoch(1), type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()).join();
-        assertThat(applied.result()).isNotInstanceOf(Applied.Refused.class);
+        assertThat(applied.result()).isNotInstanceOf(ApplyResult.Rejected.class);
     }
 
     static Rows rows(Engine engine) {
         return engine.read(COLLECTION, new RowSelection.Head(10_000), true, false);
     }
 
-    static void same(Rows rows, Rows expected) {
+    static void assertSameRows(Rows rows, Rows expected) {
         assertThat(rows.ids().toList()).isEqualTo(expected.ids().toList());
         assertThat(rows.vectors().data()).isEqualTo(expected.vectors().data());
     }

@@ -8,7 +8,7 @@ public interface AppliedListener {
 
     /**
      * @param writeId the write id of the entry's request, or {@link WriteId#NONE}
-     * @param remembered whether a retry of the request returns this entry's cached result
+     * @param resultCached whether a retry of the request returns this entry's cached result
      */
-    void applied(Lsn lsn, WriteId writeId, boolean remembered);
+    void applied(Lsn lsn, WriteId writeId, boolean resultCached);
 }

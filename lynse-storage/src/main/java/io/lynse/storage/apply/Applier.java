@@ -3,12 +3,12 @@ package io.lynse.storage.apply;
 import io.lynse.model.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
-import io.lynse.storage.dedup.Remembered;
-import io.lynse.storage.dedup.WriteMemory;
-import io.lynse.storage.entry.Applied;
-import io.lynse.storage.entry.Applied.DatabaseChanged;
-import io.lynse.storage.entry.Applied.Result;
-import io.lynse.storage.entry.Decoded;
+import io.lynse.storage.dedup.CachedResult;
+import io.lynse.storage.dedup.DeduplicationTable;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.storage.entry.ApplyResult.DatabaseChanged;
+import io.lynse.storage.entry.ApplyResult.Result;
+import io.lynse.storage.entry.DecodedEntry;
 
 /**
  * Applies committed entries in LSN order on one thread.
@@ -18,17 +18,17 @@ import io.lynse.storage.entry.Decoded;
 public final class Applier {
 
     /** A snapshot of all applied state other than rows, taken between two entries. */
-    public record Image(AppliedState state, WriteMemory.Image memory) {}
+    public record Image(AppliedState state, DeduplicationTable.Image memory) {}
 
     private final Dataset dataset;
-    private final WriteMemory memory;
+    private final DeduplicationTable memory;
     private volatile Lsn appliedLsn;
     private volatile long largestStamp;
 
     /** @param image the state applied so far. The rows of some collections may lag behind it. */
     public Applier(Dataset dataset, Image image) {
         this.dataset = dataset;
-        this.memory = new WriteMemory(image.memory());
+        this.memory = new DeduplicationTable(image.memory());
         this.appliedLsn = image.state().lsn();
         this.largestStamp = image.state().largestStamp();
     }
@@ -42,7 +42,7 @@ public final class Applier {
         return appliedLsn;
     }
 
-    public WriteMemory memory() {
+    public DeduplicationTable memory() {
         return memory;
     }
 
@@ -57,42 +57,42 @@ public final class Applier {
      * @return the result. For an entry that was already applied, it may be only a placeholder.
      * @throws CollectionUnavailableException if the collection has failed. The entry stays in the log and is applied when the collection is reopened.
      */
-    Applied apply(Lsn lsn, Decoded decoded) {
+    ApplyResult apply(Lsn lsn, DecodedEntry decoded) {
         return lsn.compareTo(appliedLsn) <= 0 ? applyAgain(lsn, decoded) : applyFirst(lsn, decoded);
     }
 
-    private Applied applyFirst(Lsn lsn, Decoded decoded) {
-        Remembered earlier = memory.find(decoded.writeId(), lsn);
+    private ApplyResult applyFirst(Lsn lsn, DecodedEntry decoded) {
+        CachedResult earlier = memory.find(decoded.writeId(), lsn);
         if (earlier != null) return repeat(lsn, decoded, earlier);
         Result result;
         try {
             result = dataset.apply(lsn, decoded.entry());
         } catch (CollectionUnavailableException unavailable) {
-            memory.remember(Remembered.unresolved(lsn, decoded));
+            memory.put(CachedResult.unresolved(lsn, decoded));
             done(lsn, 0);
             throw unavailable;
         }
-        memory.remember(Remembered.of(lsn, decoded, result)); // Cache the result before the entry becomes visible as applied.
+        memory.put(CachedResult.of(lsn, decoded, result)); // Cache the result before the entry becomes visible as applied.
         done(lsn, decoded.entry().orderStamp());
-        return new Applied(lsn, result);
+        return new ApplyResult(lsn, result);
     }
 
-    private Applied repeat(Lsn lsn, Decoded decoded, Remembered earlier) {
-        memory.repeated(lsn);
+    private ApplyResult repeat(Lsn lsn, DecodedEntry decoded, CachedResult earlier) {
+        memory.markDuplicate(lsn);
         done(lsn, 0);
         if (earlier.isUnresolved()) {
             throw new CollectionUnavailableException("entry " + earlier.lsn() + ", which could not be applied",
                     new IllegalStateException("unresolved"));
         }
-        return earlier.answer(decoded, dataset.catalog()::describe);
+        return earlier.resultFor(decoded, dataset.catalog()::describe);
     }
 
     /** Replays an entry that the catalog already includes, but its collection may not. */
-    private Applied applyAgain(Lsn lsn, Decoded decoded) {
-        if (memory.isRepeat(lsn)) return new Applied(lsn, new DatabaseChanged());
+    private ApplyResult applyAgain(Lsn lsn, DecodedEntry decoded) {
+        if (memory.isDuplicate(lsn)) return new ApplyResult(lsn, new DatabaseChanged());
         Result result = dataset.reapply(lsn, decoded.entry());
-        memory.resolve(Remembered.of(lsn, decoded, result));
-        return new Applied(lsn, result);
+        memory.resolve(CachedResult.of(lsn, decoded, result));
+        return new ApplyResult(lsn, result);
     }
 
     private void done(Lsn lsn, long clock) {

@@ -4,8 +4,8 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
-import io.lynse.storage.dedup.Remembered;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.dedup.CachedResult;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.DurabilityListener;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that applies entries in LSN order as soon as they are committed (see {@link Commitment}). Entries submitted on this node are applied from their decoded form. All others, such as replicated entries and those from before a restart, are read from the log.
+ * The single thread that applies entries in LSN order as soon as they are committed (see {@link CommitTracker}). Entries submitted on this node are applied from their decoded form. All others, such as replicated entries and those from before a restart, are read from the log.
  *
  * <p>After a disk failure or an unexpected error in an entry, no further entries are applied. Pending writes fail with an unknown outcome, and reads continue.
  */
@@ -39,26 +39,26 @@ public final class ApplyThread implements DurabilityListener {
     private static final Lsn UNBOUNDED = new Lsn(Long.MAX_VALUE);
 
     private final Applier applier;
-    private final LoggedEntries logged;
+    private final EntryReader entryReader;
     private final Listener listener;
     private final SubmittedEntries submitted;
-    private final Commitment commitment;
-    private volatile AppliedListener told = (_, _, _) -> {};
+    private final CommitTracker commitTracker;
+    private volatile AppliedListener appliedListener = (_, _, _) -> {};
     private final Thread thread = Thread.ofPlatform().name("lynse-apply").unstarted(this::run);
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private Lsn admitted = UNBOUNDED; // Later entries must wait until the append in progress is registered.
+    private Lsn applyLimit = UNBOUNDED; // Later entries must wait until the append in progress is registered.
     private boolean stopping;
     private volatile @Nullable String failure;
 
-    public ApplyThread(Applier applier, LoggedEntries logged, Listener listener, QueueBudget budget, Commitment commitment) {
+    public ApplyThread(Applier applier, EntryReader entryReader, Listener listener, QueueBudget budget, CommitTracker commitTracker) {
         this.applier = applier;
-        this.logged = logged;
+        this.entryReader = entryReader;
         this.listener = listener;
         submitted = new SubmittedEntries(budget);
-        this.commitment = commitment;
+        this.commitTracker = commitTracker;
     }
 
     public void start() {
@@ -66,8 +66,8 @@ public final class ApplyThread implements DurabilityListener {
     }
 
     /** Sets the listener that is notified of every entry applied from now on. */
-    void tell(AppliedListener member) {
-        told = member;
+    void setAppliedListener(AppliedListener newListener) {
+        appliedListener = newListener;
     }
 
     /** Returns the reason why applying has stopped, or null if it has not. */
@@ -76,30 +76,30 @@ public final class ApplyThread implements DurabilityListener {
     }
 
     /** Returns the locally submitted entry with this id that is appended but not yet applied, or null if there is none. */
-    @Nullable Submitted inFlight(WriteId id) {
+    @Nullable SubmittedEntry inFlight(WriteId id) {
         return submitted.inFlight(id);
     }
 
-    /** Announces that an entry is about to be appended after {@code last}. The caller must then call {@link #add} or {@link #notAppended}. Until then, nothing after {@code last} is applied, because the entry could become durable before its waiter is registered here. */
-    void appendingBehind(Lsn last) {
+    /** Announces that an entry is about to be appended after {@code last}. The caller must then call {@link #add} or {@link #cancelAppend}. Until then, nothing after {@code last} is applied, because the entry could become durable before its waiter is registered here. */
+    void beforeAppend(Lsn last) {
         lock.lock();
         try {
-            admitted = last;
+            applyLimit = last;
         } finally {
             lock.unlock();
         }
     }
 
     /** Cancels the announced append. */
-    void notAppended() {
-        change(() -> admitted = UNBOUNDED);
+    void cancelAppend() {
+        updateAndSignal(() -> applyLimit = UNBOUNDED);
     }
 
     /** Registers the entry that was just appended. */
-    void add(Submitted entry) {
+    void add(SubmittedEntry entry) {
         lock.lock();
         try {
-            admitted = UNBOUNDED;
+            applyLimit = UNBOUNDED;
             work.signal();
             if (failure == null) {
                 submitted.add(entry);
@@ -108,11 +108,11 @@ public final class ApplyThread implements DurabilityListener {
         } finally {
             lock.unlock();
         }
-        submitted.failed(entry, unknown(String.valueOf(failure), null));
+        submitted.fail(entry, outcomeUnknown(String.valueOf(failure), null));
     }
 
     /** Changes the commit state under the lock and wakes the apply thread. */
-    void change(Runnable change) {
+    void updateAndSignal(Runnable change) {
         lock.lock();
         try {
             change.run();
@@ -123,14 +123,14 @@ public final class ApplyThread implements DurabilityListener {
     }
 
     CommitRule rule() {
-        return look(commitment::rule);
+        return readUnderLock(commitTracker::rule);
     }
 
     /** Reads state under this object's lock. */
-    <T> T look(Supplier<T> at) {
+    <T> T readUnderLock(Supplier<T> supplier) {
         lock.lock();
         try {
-            return at.get();
+            return supplier.get();
         } finally {
             lock.unlock();
         }
@@ -138,7 +138,7 @@ public final class ApplyThread implements DurabilityListener {
 
     @Override
     public void durable(Lsn upTo) {
-        change(() -> commitment.durable(upTo));
+        updateAndSignal(() -> commitTracker.durable(upTo));
     }
 
     @Override
@@ -148,22 +148,22 @@ public final class ApplyThread implements DurabilityListener {
 
     /** Handles the truncation of the uncommitted entries from {@code lsn} on. */
     void truncated(Lsn lsn) {
-        List<Submitted> gone;
+        List<SubmittedEntry> removed;
         lock.lock();
         try {
-            gone = submitted.takeFrom(lsn);
-            commitment.truncated(lsn);
+            removed = submitted.takeFrom(lsn);
+            commitTracker.onTruncate(lsn);
         } finally {
             lock.unlock();
         }
-        for (Submitted entry : gone) submitted.failed(entry, unknown("the entry was truncated and replaced by entries from another primary", null));
+        for (SubmittedEntry entry : removed) submitted.fail(entry, outcomeUnknown("the entry was truncated and replaced by entries from another primary", null));
     }
 
     /** Runs a task on the apply thread between two entries, and waits for it. */
-    public void between(Runnable task) {
+    public void runBetweenEntries(Runnable task) {
         var done = new CompletableFuture<@Nullable Void>();
-        change(() -> {
-            if (stopping) throw new LynseException(new LynseError.Unavailable("the node is stopping", Pipeline.RETRY_AFTER));
+        updateAndSignal(() -> {
+            if (stopping) throw new LynseException(new LynseError.Unavailable("the node is stopping", WritePipeline.RETRY_AFTER));
             tasks.add(() -> {
                 try {
                     task.run();
@@ -182,9 +182,9 @@ public final class ApplyThread implements DurabilityListener {
      * @param last the LSN up to which all entries will become durable
      */
     void stop(Lsn last) {
-        change(() -> {
+        updateAndSignal(() -> {
             stopping = true;
-            commitment.stopAt(last);
+            commitTracker.stopAt(last);
         });
         try {
             thread.join();
@@ -192,7 +192,7 @@ public final class ApplyThread implements DurabilityListener {
             Thread.currentThread().interrupt();
         }
         fail(new IllegalStateException("the node stopped before the entry was committed"), false);
-        logged.close();
+        entryReader.close();
     }
 
     private void run() {
@@ -218,56 +218,56 @@ public final class ApplyThread implements DurabilityListener {
     }
 
     private Lsn mayApplyUpTo() {
-        return Collections.min(List.of(commitment.committed(), admitted));
+        return Collections.min(List.of(commitTracker.committed(), applyLimit));
     }
 
     private boolean mayStop() {
-        return stopping && (failure != null || commitment.isComplete());
+        return stopping && (failure != null || commitTracker.isComplete());
     }
 
     private void applyUpTo(Lsn committed) {
         try {
-            commitment.persist(committed);
-        } catch (IOException refused) {
-            fail(refused);
+            commitTracker.persist(committed);
+        } catch (IOException persistFailure) {
+            fail(persistFailure);
         }
         while (failure == null && applier.appliedLsn().compareTo(committed) < 0) {
             Lsn next = applier.appliedLsn().next();
-            Submitted known = look(() -> submitted.take(next));
+            SubmittedEntry pending = readUnderLock(() -> submitted.take(next));
             try {
-                if (known != null) apply(known);
+                if (pending != null) apply(pending);
                 else apply(next);
             } catch (Throwable failed) { // Catch everything, because skipping an entry would leave a gap in the state.
                 String reason = fail(failed);
-                if (known != null) submitted.failed(known, unknown(reason, failed));
+                if (pending != null) submitted.fail(pending, outcomeUnknown(reason, failed));
             }
         }
     }
 
-    private void apply(Submitted entry) {
-        logged.close(); // A primary reads only its checksum entries from the log, and an open reader would keep a trimmed file's disk space allocated.
+    private void apply(SubmittedEntry entry) {
+        entryReader.close(); // A primary reads only its checksum entries from the log, and an open reader would keep a trimmed file's disk space allocated.
         try {
-            Applied applied = applier.apply(entry.lsn(), entry.decoded());
+            ApplyResult applied = applier.apply(entry.lsn(), entry.decoded());
             listener.applied(entry.decoded().entry(), entry.bytes());
-            submitted.applied(entry, applied);
-            told.applied(entry.lsn(), entry.decoded().writeId(), !Remembered.cameTooEarly(applied.result()));
+            submitted.complete(entry, applied);
+            appliedListener.applied(entry.lsn(), entry.decoded().writeId(), !CachedResult.isTargetMissing(applied.result()));
         } catch (CollectionUnavailableException unavailable) {
             // The entry is in the log and is applied when the collection is reopened.
-            submitted.failed(entry, unknown(String.valueOf(unavailable.getMessage()), unavailable));
-            told.applied(entry.lsn(), entry.decoded().writeId(), true);
+            submitted.fail(entry, outcomeUnknown(String.valueOf(unavailable.getMessage()), unavailable));
+            appliedListener.applied(entry.lsn(), entry.decoded().writeId(), true);
         }
     }
 
     private void apply(Lsn lsn) {
-        try (LoggedEntries.Read read = logged.at(lsn)) {
-            boolean remembered = true;
+        try (EntryReader.LoadedEntry read = entryReader.read(lsn)) {
+            boolean resultCached = true;
             try {
-                remembered = !Remembered.cameTooEarly(applier.apply(lsn, read.decoded()).result());
+                resultCached = !CachedResult.isTargetMissing(applier.apply(lsn, read.decoded()).result());
             } catch (CollectionUnavailableException unavailable) {
                 // The collection has logged the failure, and the entry stays in the log.
             }
             listener.applied(read.decoded().entry(), read.payloadBytes());
-            told.applied(lsn, read.decoded().writeId(), remembered);
+            appliedListener.applied(lsn, read.decoded().writeId(), resultCached);
         }
     }
 
@@ -275,28 +275,28 @@ public final class ApplyThread implements DurabilityListener {
         return fail(cause, true);
     }
 
-    private String fail(Throwable cause, boolean news) {
+    private String fail(Throwable cause, boolean logFailure) {
         String reason;
-        List<Submitted> waiting;
+        List<SubmittedEntry> waiting;
         lock.lock();
         try {
-            String known = failure;
-            reason = known != null
-                    ? known
+            String earlierFailure = failure;
+            reason = earlierFailure != null
+                    ? earlierFailure
                     : "this node has stopped accepting writes: " + cause.getMessage() + "; fix the cause and restart the node";
             failure = reason;
-            if (known != null) news = false;
+            if (earlierFailure != null) logFailure = false;
             waiting = submitted.takeFrom(Lsn.NONE);
             work.signal();
         } finally {
             lock.unlock();
         }
-        if (news) log.atError().setCause(cause).log("stopped applying writes after a fatal error");
-        for (Submitted entry : waiting) submitted.failed(entry, unknown(reason, cause));
+        if (logFailure) log.atError().setCause(cause).log("stopped applying writes after a fatal error");
+        for (SubmittedEntry entry : waiting) submitted.fail(entry, outcomeUnknown(reason, cause));
         return reason;
     }
 
-    private static LynseException unknown(String reason, @Nullable Throwable cause) {
+    private static LynseException outcomeUnknown(String reason, @Nullable Throwable cause) {
         var error = new LynseError.OutcomeUnknown(reason);
         return cause == null ? new LynseException(error) : new LynseException(error, cause);
     }

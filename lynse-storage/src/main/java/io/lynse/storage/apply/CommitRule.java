@@ -7,5 +7,5 @@ public sealed interface CommitRule {
     record WhenDurable() implements CommitRule {}
 
     /** For a shard group member: an entry is committed when {@link ReplicatedLog#commitUpTo} has covered it and it is locally durable. */
-    record WhenTold() implements CommitRule {}
+    record WhenReplicated() implements CommitRule {}
 }

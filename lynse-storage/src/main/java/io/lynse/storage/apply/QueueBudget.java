@@ -18,8 +18,8 @@ public final class QueueBudget {
     }
 
     /** Waits for capacity, and returns whether it was acquired before the timeout. */
-    boolean acquire(long bytes, Duration wait) throws InterruptedException {
-        return free.tryAcquire(units(bytes, units), wait.toNanos(), TimeUnit.NANOSECONDS);
+    boolean acquire(long bytes, Duration timeout) throws InterruptedException {
+        return free.tryAcquire(units(bytes, units), timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void release(long bytes) {

@@ -5,10 +5,10 @@ import io.lynse.error.LynseException;
 import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
-import io.lynse.storage.integrity.SumListener;
-import io.lynse.storage.integrity.Summing;
+import io.lynse.storage.integrity.ChecksumListener;
+import io.lynse.storage.integrity.ChecksumWorker;
 import io.lynse.storage.log.DurabilityListener;
 import io.lynse.storage.log.EntryAppender;
 import io.lynse.storage.log.EpochEnd;
@@ -37,30 +37,30 @@ public final class ReplicatedLog {
     private static final int CHECKSUM_ENTRY_VERSION = 1;
 
     private final WriteAheadLog wal;
-    private final Pipeline pipeline;
-    private final ApplyThread applying;
-    private final Commitment commitment;
+    private final WritePipeline pipeline;
+    private final ApplyThread applyThread;
+    private final CommitTracker commitTracker;
     private final Applier applier;
-    private final Summing summing;
+    private final ChecksumWorker checksumWorker;
 
-    public ReplicatedLog(WriteAheadLog wal, Pipeline pipeline, ApplyThread applying, Commitment commitment, Applier applier, Summing summing) {
+    public ReplicatedLog(WriteAheadLog wal, WritePipeline pipeline, ApplyThread applyThread, CommitTracker commitTracker, Applier applier, ChecksumWorker checksumWorker) {
         this.wal = wal;
         this.pipeline = pipeline;
-        this.applying = applying;
-        this.commitment = commitment;
+        this.applyThread = applyThread;
+        this.commitTracker = commitTracker;
         this.applier = applier;
-        this.summing = summing;
+        this.checksumWorker = checksumWorker;
     }
 
     public CommitRule rule() {
-        return applying.rule();
+        return applyThread.rule();
     }
 
     /** Durably changes the commit rule, which also applies after a restart. All entries appended before the call become durable and committed. Blocks on disk I/O. */
-    public void commitBy(CommitRule rule) {
-        pipeline.exclusively(() -> {
+    public void setCommitRule(CommitRule rule) {
+        pipeline.runExclusively(() -> {
             wal.sync(wal.lastLsn()).join();
-            applying.between(() -> applying.change(() -> commitment.become(rule)));
+            applyThread.runBetweenEntries(() -> applyThread.updateAndSignal(() -> commitTracker.changeRule(rule)));
         });
     }
 
@@ -71,10 +71,10 @@ public final class ReplicatedLog {
 
     /**
      * An entry turned out to be unreadable.
-     * @return whether that concerns followers alone, see {@link io.lynse.storage.log.Retention#passOver}
+     * @return whether that concerns followers alone, see {@link io.lynse.storage.log.Retention#skipCorruptEntry}
      */
-    public boolean passOver(Lsn damaged) {
-        return wal.retention().passOver(damaged);
+    public boolean skipCorruptEntry(Lsn corrupt) {
+        return wal.retention().skipCorruptEntry(corrupt);
     }
 
     /** Returns the LSN of the last entry, which may not be durable yet. */
@@ -88,7 +88,7 @@ public final class ReplicatedLog {
 
     /** Returns the LSN of the last entry that may be applied: it is committed and locally durable. */
     public Lsn committedLsn() {
-        return applying.look(commitment::committed);
+        return applyThread.readUnderLock(commitTracker::committed);
     }
 
     public Lsn appliedLsn() {
@@ -136,12 +136,12 @@ public final class ReplicatedLog {
      * @throws LynseException Overloaded if the queue is full, Unavailable if the disk or the collection cannot take the
      *         entry, InvalidArgument if the payload is malformed
      */
-    public Admitted admit(ParsedEntry entry) {
-        Admitted admitted = pipeline.admit(entry);
-        LynseError refusal = pipeline.refusal(entry);
-        if (refusal == null) return admitted;
+    public AdmittedEntry admit(ParsedEntry entry) {
+        AdmittedEntry admitted = pipeline.admit(entry);
+        LynseError rejection = pipeline.rejectionReason(entry);
+        if (rejection == null) return admitted;
         admitted.close();
-        throw new LynseException(refusal);
+        throw new LynseException(rejection);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class ReplicatedLog {
      * @throws IllegalStateException if the LSN is another
      * @throws io.lynse.storage.log.LogFailedException if the log takes nothing any more
      */
-    public CompletableFuture<Applied> append(Lsn lsn, Epoch epoch, Admitted entry) {
+    public CompletableFuture<ApplyResult> append(Lsn lsn, Epoch epoch, AdmittedEntry entry) {
         return pipeline.append(lsn, epoch, entry);
     }
 
@@ -162,23 +162,23 @@ public final class ReplicatedLog {
      *
      * @param lsn the LSN that follows {@link #lastLsn}
      */
-    public void appendSum(Lsn lsn, Epoch epoch) {
+    public void appendChecksumEntry(Lsn lsn, Epoch epoch) {
         append(lsn, epoch, EntryType.SUM_ROWS_VALUE, CHECKSUM_ENTRY_VERSION, ByteBuffer.allocate(0));
     }
 
     /** Returns the result for a retried request, which completes when the first attempt is applied. Returns null if the write id is unknown. */
-    public @Nullable CompletableFuture<Applied> repeated(ParsedEntry entry) {
-        return pipeline.known(entry.decoded());
+    public @Nullable CompletableFuture<ApplyResult> duplicateResult(ParsedEntry entry) {
+        return pipeline.duplicateResult(entry.decoded());
     }
 
     /** Sets the listener that is notified of every applied entry. There is at most one. */
-    public void listenApplied(AppliedListener listener) {
-        applying.tell(listener);
+    public void setAppliedListener(AppliedListener listener) {
+        applyThread.setAppliedListener(listener);
     }
 
     /** Sets the listener for the checksum at each checksum entry. Without a listener, no checksums are computed. */
-    public void listenSums(SumListener listener) {
-        summing.tell(listener);
+    public void setChecksumListener(ChecksumListener listener) {
+        checksumWorker.setListener(listener);
     }
 
     /** Returns whether appended entries are blocked because the disk is full. */
@@ -196,8 +196,8 @@ public final class ReplicatedLog {
         return wal.sync(lsn);
     }
 
-    public void listen(DurabilityListener listener) {
-        wal.listen(listener);
+    public void addDurabilityListener(DurabilityListener listener) {
+        wal.addListener(listener);
     }
 
     /**
@@ -207,10 +207,10 @@ public final class ReplicatedLog {
      * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void commitUpTo(Lsn lsn) {
-        pipeline.exclusively(() -> {
-            requireToldRule();
+        pipeline.runExclusively(() -> {
+            requireExternalCommitRule();
             if (lsn.compareTo(wal.lastLsn()) > 0) throw new IllegalArgumentException("entry " + lsn + " is not in the log, which ends at " + wal.lastLsn());
-            applying.change(() -> commitment.told(lsn));
+            applyThread.updateAndSignal(() -> commitTracker.reportedCommit(lsn));
         });
     }
 
@@ -221,14 +221,14 @@ public final class ReplicatedLog {
      * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void truncateFrom(Lsn lsn) {
-        pipeline.exclusively(() -> {
-            requireToldRule();
-            Lsn settled = applying.look(commitment::settled);
+        pipeline.runExclusively(() -> {
+            requireExternalCommitRule();
+            Lsn settled = applyThread.readUnderLock(commitTracker::knownCommitted);
             if (lsn.compareTo(settled) <= 0) {
                 throw new IllegalArgumentException("cannot truncate from " + lsn + ": entries up to " + settled + " are committed");
             }
             wal.truncateFrom(lsn);
-            applying.truncated(lsn);
+            applyThread.truncated(lsn);
         });
     }
 
@@ -236,7 +236,7 @@ public final class ReplicatedLog {
      * From now on the log is kept for this follower, as far as the {@link io.lynse.storage.log.RetentionLimits} allow. A start forgets all
      * followers: they are to be registered right behind it, before the first checkpoint trims. Registering twice changes nothing.
      */
-    public void register(NodeId member) {
+    public void registerFollower(NodeId member) {
         wal.retention().register(member);
     }
 
@@ -245,24 +245,24 @@ public final class ReplicatedLog {
      *
      * @param upTo may be lower than before if the follower truncated its log
      */
-    public void confirmed(NodeId member, Lsn upTo) {
-        wal.retention().confirmed(member, upTo);
+    public void updateFollowerLsn(NodeId member, Lsn upTo) {
+        wal.retention().acknowledge(member, upTo);
     }
 
     /** Stops retaining the log for a follower. */
-    public void forget(NodeId member) {
-        wal.retention().forget(member);
+    public void unregisterFollower(NodeId member) {
+        wal.retention().unregister(member);
     }
 
     /**
      * Keeps the log from an entry on while a follower is filled from files; see {@link io.lynse.storage.log.Retention#pin}.
      * @throws io.lynse.storage.log.LogTrimmedException if the entry is gone
      */
-    public LogPin pin(Lsn from, String owner, String reason, Runnable lapse) {
-        return wal.retention().pin(from, owner, reason, lapse);
+    public LogPin pin(Lsn from, String owner, String reason, Runnable onExpiry) {
+        return wal.retention().pin(from, owner, reason, onExpiry);
     }
 
-    private void requireToldRule() {
+    private void requireExternalCommitRule() {
         if (rule() instanceof CommitRule.WhenDurable) throw new IllegalStateException("not allowed on a standalone node, where entries are committed as soon as they are durable");
     }
 }

@@ -2,7 +2,7 @@ package io.lynse.storage.apply;
 
 import io.lynse.error.LynseException;
 import io.lynse.model.Lsn;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.WriteId;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -14,51 +14,51 @@ import org.jspecify.annotations.Nullable;
 final class SubmittedEntries {
 
     private final QueueBudget budget;
-    private final ArrayDeque<Submitted> waiting = new ArrayDeque<>(); // ascending by LSN
-    private final Map<WriteId, Submitted> inFlight = new ConcurrentHashMap<>();
+    private final ArrayDeque<SubmittedEntry> waiting = new ArrayDeque<>(); // ascending by LSN
+    private final Map<WriteId, SubmittedEntry> inFlight = new ConcurrentHashMap<>();
 
     SubmittedEntries(QueueBudget budget) {
         this.budget = budget;
     }
 
     /** Returns the entry with this write id, or null if there is none. Thread-safe. */
-    @Nullable Submitted inFlight(WriteId id) {
+    @Nullable SubmittedEntry inFlight(WriteId id) {
         return inFlight.get(id);
     }
 
     /** Adds an entry, whose LSN must be higher than all others. */
-    void add(Submitted entry) {
+    void add(SubmittedEntry entry) {
         waiting.add(entry);
         if (!entry.decoded().writeId().equals(WriteId.NONE)) inFlight.put(entry.decoded().writeId(), entry);
     }
 
     /** Removes and returns the first entry if it has this LSN. Returns null if that entry was not submitted locally. */
-    @Nullable Submitted take(Lsn lsn) {
-        Submitted first = waiting.peekFirst();
+    @Nullable SubmittedEntry take(Lsn lsn) {
+        SubmittedEntry first = waiting.peekFirst();
         return first != null && first.lsn().equals(lsn) ? waiting.removeFirst() : null;
     }
 
     /** Removes and returns the entries from this LSN on. */
-    List<Submitted> takeFrom(Lsn lsn) {
-        List<Submitted> taken = waiting.stream().filter(entry -> entry.lsn().compareTo(lsn) >= 0).toList();
+    List<SubmittedEntry> takeFrom(Lsn lsn) {
+        List<SubmittedEntry> taken = waiting.stream().filter(entry -> entry.lsn().compareTo(lsn) >= 0).toList();
         waiting.removeIf(entry -> entry.lsn().compareTo(lsn) >= 0);
         return taken;
     }
 
     /** Completes an entry that was removed. */
-    void applied(Submitted entry, Applied result) {
-        forget(entry);
+    void complete(SubmittedEntry entry, ApplyResult result) {
+        release(entry);
         entry.result().complete(result);
     }
 
     /** Fails an entry that was removed or never added. */
-    void failed(Submitted entry, LynseException why) {
-        forget(entry);
-        entry.result().completeExceptionally(why);
+    void fail(SubmittedEntry entry, LynseException cause) {
+        release(entry);
+        entry.result().completeExceptionally(cause);
     }
 
     /** Releases an entry whose result is now in the deduplication table or will never be known. */
-    private void forget(Submitted entry) {
+    private void release(SubmittedEntry entry) {
         inFlight.remove(entry.decoded().writeId(), entry);
         budget.release(entry.bytes());
     }

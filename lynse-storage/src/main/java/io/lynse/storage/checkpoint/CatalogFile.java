@@ -7,11 +7,11 @@ import io.lynse.storage.apply.AppliedState;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.DatasetFormat;
-import io.lynse.storage.dedup.RememberedWire;
-import io.lynse.storage.dedup.WriteMemory;
+import io.lynse.storage.dedup.CachedResultCodec;
+import io.lynse.storage.dedup.DeduplicationTable;
 import io.lynse.storage.directory.AtomicFile;
-import io.lynse.storage.directory.DamagedCopyException;
-import io.lynse.storage.directory.EngineOpenException;
+import io.lynse.storage.directory.CorruptReplicaException;
+import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.wire.v1.CatalogCollection;
 import io.lynse.wire.v1.CatalogState;
 import java.nio.ByteBuffer;
@@ -38,11 +38,11 @@ import java.util.zip.CRC32C;
 public final class CatalogFile {
 
     /**
-     * @param folded for each collection, the LSN up to which its files contain all entries
+     * @param flushedLsns for each collection, the LSN up to which its files contain all entries
      * @param logFrom in a pinned catalog, the first log entry that it needs
      * @param commits in a pinned catalog, the generation of each collection's Lucene commit, or 0 if it has none
      */
-    public record Content(Applier.Image applied, Map<CollectionId, Lsn> folded, Lsn logFrom, Map<CollectionId, Long> commits) {
+    public record Content(Applier.Image applied, Map<CollectionId, Lsn> flushedLsns, Lsn logFrom, Map<CollectionId, Long> commits) {
 
         public AppliedState state() {
             return applied.state();
@@ -50,13 +50,13 @@ public final class CatalogFile {
 
         /** Returns the LSN up to which the catalog and the files of all collections contain every entry. */
         public Lsn covered() {
-            return state().catalog().coveredByAll(state().lsn(), id -> folded.getOrDefault(id, Lsn.NONE));
+            return state().catalog().coveredByAll(state().lsn(), id -> flushedLsns.getOrDefault(id, Lsn.NONE));
         }
     }
 
     private static final byte[] MAGIC = "LYNSECAT".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
-    private static final int HEADER = 16;
+    private static final int HEADER_BYTES = 16;
 
     private final Path file;
     private final DatasetFormat format;
@@ -67,17 +67,17 @@ public final class CatalogFile {
     }
 
     /** @throws java.io.UncheckedIOException on an I/O error */
-    void write(Applier.Image applied, Function<CollectionId, Lsn> folded) {
-        write(applied, folded, Lsn.NONE, _ -> 0L);
+    void write(Applier.Image applied, Function<CollectionId, Lsn> flushedLsn) {
+        write(applied, flushedLsn, Lsn.NONE, _ -> 0L);
     }
 
     /** Writes the catalog with the additional fields of a pinned checkpoint. See {@link Content}. */
-    void write(Applier.Image applied, Function<CollectionId, Lsn> folded, Lsn logFrom, Function<CollectionId, Long> commit) {
-        AtomicFile.write(file, bytes(applied, folded, logFrom, commit));
+    void write(Applier.Image applied, Function<CollectionId, Lsn> flushedLsn, Lsn logFrom, Function<CollectionId, Long> commit) {
+        AtomicFile.write(file, encode(applied, flushedLsn, logFrom, commit));
     }
 
     /** Encodes a catalog file. */
-    public static byte[] bytes(Applier.Image applied, Function<CollectionId, Lsn> folded, Lsn logFrom, Function<CollectionId, Long> commit) {
+    public static byte[] encode(Applier.Image applied, Function<CollectionId, Lsn> flushedLsn, Lsn logFrom, Function<CollectionId, Long> commit) {
         AppliedState state = applied.state();
         var out = CatalogState.newBuilder()
                 .setLsn(state.lsn().value())
@@ -86,20 +86,20 @@ public final class CatalogFile {
         state.catalog().writeTo(out);
         for (CatalogCollection.Builder each : out.getCollectionsBuilderList()) {
             var id = new CollectionId(each.getCollectionId());
-            each.setFoldedLsn(folded.apply(id).value()).setCommitGeneration(commit.apply(id));
+            each.setFoldedLsn(flushedLsn.apply(id).value()).setCommitGeneration(commit.apply(id));
         }
-        applied.memory().remembered().forEach(each -> out.addRemembered(RememberedWire.message(each)));
-        applied.memory().repeats().forEach(lsn -> out.addRepeats(lsn.value()));
+        applied.memory().results().forEach(each -> out.addRemembered(CachedResultCodec.encode(each)));
+        applied.memory().duplicates().forEach(lsn -> out.addRepeats(lsn.value()));
         byte[] body = out.build().toByteArray();
-        ByteBuffer content = ByteBuffer.allocate(HEADER + body.length).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
         return content.put(MAGIC).putInt(VERSION).putInt(crc(body)).put(body).array();
     }
 
     /**
      * Reads the catalog. Returns {@link Content#NONE} if the file does not exist.
      *
-     * @throws DamagedCopyException if the file is corrupt
-     * @throws EngineOpenException if a newer version of Lynse wrote it
+     * @throws CorruptReplicaException if the file is corrupt
+     * @throws StorageOpenException if a newer version of Lynse wrote it
      */
     public Content read() {
         return readIfExists().orElseGet(this::emptyContent);
@@ -111,23 +111,23 @@ public final class CatalogFile {
 
     private Content emptyContent() {
         var state = new AppliedState(Lsn.NONE, format.emptyCatalog(), 0);
-        return new Content(new Applier.Image(state, WriteMemory.Image.EMPTY), Map.of(), Lsn.NONE, Map.of());
+        return new Content(new Applier.Image(state, DeduplicationTable.Image.EMPTY), Map.of(), Lsn.NONE, Map.of());
     }
 
     private Content parse(byte[] content) {
-        if (content.length < HEADER || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw damaged("invalid file header");
+        if (content.length < HEADER_BYTES || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw corrupt("invalid file header");
         ByteBuffer header = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
         if (version != VERSION) {
-            throw new EngineOpenException("the catalog " + file + " has format version " + version + ", but this build supports version " + VERSION
+            throw new StorageOpenException("the catalog " + file + " has format version " + version + ", but this build supports version " + VERSION
                     + "; run a newer version of Lynse");
         }
-        byte[] body = Arrays.copyOfRange(content, HEADER, content.length);
-        if (header.getInt() != crc(body)) throw damaged("checksum mismatch");
+        byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
+        if (header.getInt() != crc(body)) throw corrupt("checksum mismatch");
         try {
             return content(CatalogState.parseFrom(body));
-        } catch (InvalidProtocolBufferException | RuntimeException wrong) {
-            throw damaged(String.valueOf(wrong.getMessage()));
+        } catch (InvalidProtocolBufferException | RuntimeException invalid) {
+            throw corrupt(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -137,28 +137,28 @@ public final class CatalogFile {
     }
 
     private Content content(CatalogState state) {
-        var folded = new HashMap<CollectionId, Lsn>();
+        var flushedLsns = new HashMap<CollectionId, Lsn>();
         var commits = new HashMap<CollectionId, Long>();
         for (CatalogCollection each : state.getCollectionsList()) {
             var id = new CollectionId(each.getCollectionId());
-            folded.put(id, new Lsn(each.getFoldedLsn()));
+            flushedLsns.put(id, new Lsn(each.getFoldedLsn()));
             commits.put(id, each.getCommitGeneration());
         }
         DatasetCatalog catalog = format.decodeCatalog(state);
         var applied = new AppliedState(new Lsn(state.getLsn()), catalog, state.getLargestStamp());
-        var memory = new WriteMemory.Image(
-                state.getRememberedList().stream().map(RememberedWire::remembered).toList(),
+        var deduplicationTable = new DeduplicationTable.Image(
+                state.getRememberedList().stream().map(CachedResultCodec::decode).toList(),
                 state.getRepeatsList().stream().map(Lsn::new).toList());
-        return new Content(new Applier.Image(applied, memory), folded, new Lsn(state.getLogFromLsn()), commits);
+        return new Content(new Applier.Image(applied, deduplicationTable), flushedLsns, new Lsn(state.getLogFromLsn()), commits);
     }
 
-    private DamagedCopyException damaged(String why) {
-        return new DamagedCopyException("the catalog " + file + " is corrupt (" + why + ")");
+    private CorruptReplicaException corrupt(String reason) {
+        return new CorruptReplicaException("the catalog " + file + " is corrupt (" + reason + ")");
     }
 
-    private static int crc(byte[] bytes) {
+    private static int crc(byte[] data) {
         var crc = new CRC32C();
-        crc.update(bytes);
+        crc.update(data);
         return (int) crc.getValue();
     }
 }

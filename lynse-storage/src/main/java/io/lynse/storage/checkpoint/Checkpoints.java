@@ -7,13 +7,13 @@ import io.lynse.storage.apply.Applier;
 import io.lynse.storage.apply.ApplyThread;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
-import io.lynse.storage.dedup.WriteMemory;
+import io.lynse.storage.dedup.DeduplicationTable;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.TaskGroup;
-import io.lynse.storage.snapshot.GivenCheckpoint;
+import io.lynse.storage.snapshot.SnapshotLease;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,33 +39,33 @@ import org.slf4j.LoggerFactory;
  * </ol>
  * Runs when enough was applied, when time has passed, when asked, and (without commits) soon after a drop, for the space. One that
  * was asked for by a person is also pinned, between the commits and the log ({@link PinnedCheckpoint}); so is one that another node copies
- * ({@link GivenCheckpoint}).
+ * ({@link SnapshotLease}).
  */
 public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
-    private enum Wanted { NOTHING, TRIM, CATALOG, ALL }
+    private enum Action { NOTHING, TRIM, CATALOG, ALL }
 
     private final CatalogFile file;
     private final PinnedCheckpoint pinned;
     private final DatasetFiles files;
     private final WriteAheadLog wal;
-    private final WriteMemory memory;
+    private final DeduplicationTable deduplicationTable;
     private final Supplier<Lsn> appliedLsn;
     private final Duration interval;
     private final long logBytesMax;
     private final RetentionLimits retention;
-    private final ReentrantLock running = new ReentrantLock();
+    private final ReentrantLock checkpointLock = new ReentrantLock();
 
     private final ReentrantLock lock = new ReentrantLock();
-    private Wanted wanted = Wanted.NOTHING;
+    private Action pendingAction = Action.NOTHING;
     private long appliedBytes;
     private boolean stopped;
-    private volatile BooleanSupplier noRoom = () -> false;
-    private volatile BooleanSupplier lowRoom = () -> false;
-    private volatile boolean unpinWanted;
-    private volatile boolean logKept;
+    private volatile BooleanSupplier diskFull = () -> false;
+    private volatile BooleanSupplier diskLow = () -> false;
+    private volatile boolean unpinRequested;
+    private volatile boolean trimDisabled;
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
     private Lsn covered = Lsn.NONE; // The LSN that the last checkpoint covers. Guarded by checkpointLock.
 
@@ -98,13 +98,13 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     /** @param appliedLsn supplies the LSN up to which all entries are applied */
     public Checkpoints(
-            CatalogFile file, PinnedCheckpoint pinned, DatasetFiles files, WriteAheadLog wal, WriteMemory memory, Supplier<Lsn> appliedLsn,
+            CatalogFile file, PinnedCheckpoint pinned, DatasetFiles files, WriteAheadLog wal, DeduplicationTable deduplicationTable, Supplier<Lsn> appliedLsn,
             Source source, Limits limits, TaskGroup tasks) {
         this.file = file;
         this.pinned = pinned;
         this.files = files;
         this.wal = wal;
-        this.memory = memory;
+        this.deduplicationTable = deduplicationTable;
         this.appliedLsn = appliedLsn;
         this.interval = limits.interval();
         this.logBytesMax = limits.logBytesMax();
@@ -113,14 +113,14 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         this.tasks = tasks;
     }
 
-    /** @param found the LSN that the checkpoint on disk covers */
-    public void start(Lsn found) {
-        covered = found;
+    /** @param initialCovered the LSN that the checkpoint on disk covers */
+    public void start(Lsn initialCovered) {
+        covered = initialCovered;
         lock.lock();
         try {
             started = true;
             intervalStartNanos = System.nanoTime();
-            if (wanted != Wanted.NOTHING) want(wanted);
+            if (pendingAction != Action.NOTHING) request(pendingAction);
             tasks.schedule(this::checkInterval, interval);
         } finally {
             lock.unlock();
@@ -133,42 +133,42 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         try {
             boolean dropped = entry.dropsCollections();
             appliedBytes += payloadBytes;
-            if (appliedBytes >= logBytesMax) want(Wanted.ALL);
-            else if (dropped) want(Wanted.CATALOG);
+            if (appliedBytes >= logBytesMax) request(Action.ALL);
+            else if (dropped) request(Action.CATALOG);
         } finally {
             lock.unlock();
         }
     }
 
     /** Skips background checkpoints while the condition is true. Pins still expire, and the log is still trimmed. */
-    public void holdBackWhile(BooleanSupplier full) {
-        noRoom = full;
+    public void pauseWhile(BooleanSupplier full) {
+        diskFull = full;
     }
 
     /** Stops retaining the log for followers while the condition is true. */
-    public void leaveFollowersBehindWhile(BooleanSupplier low) {
-        lowRoom = low;
+    public void ignoreFollowersWhile(BooleanSupplier low) {
+        diskLow = low;
     }
 
     /** Permanently stops trimming the log, even when disk space is low. A node that is marked for rebuild serves no snapshots. Its log is then the only way for a lagging replica to catch up and preserve the writes that this node acknowledged. */
-    public void keepLog() {
-        logKept = true;
+    public void disableTrimming() {
+        trimDisabled = true;
     }
 
     /** Requests a checkpoint without waiting for it, even if nothing was applied. */
-    public void soon() {
+    public void requestCheckpoint() {
         lock.lock();
         try {
-            want(Wanted.ALL);
+            request(Action.ALL);
         } finally {
             lock.unlock();
         }
     }
 
     /** Frees disk space in the background: expires all pins, and takes a checkpoint if there is enough space for one. */
-    public void makeRoom() {
-        unpinWanted = true;
-        soon();
+    public void freeDiskSpace() {
+        unpinRequested = true;
+        requestCheckpoint();
     }
 
     /**
@@ -177,7 +177,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
      * @return the LSN that the catalog and the files of every healthy collection cover
      */
     public Lsn pinned() {
-        return checkpoint(source, pinned::take);
+        return checkpoint(source, pinned::pin);
     }
 
     /**
@@ -191,7 +191,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     /** Returns whether the disk is too full for a checkpoint. */
     public boolean isDiskExhausted() {
-        return noRoom.getAsBoolean();
+        return diskFull.getAsBoolean();
     }
 
     public void addLease(Lease lease) {
@@ -203,47 +203,47 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     }
 
     /** Takes the final checkpoint, after releasing all pins. It is not pinned. */
-    public Lsn last(Source applied) {
+    public Lsn finalCheckpoint(Source applied) {
         unpin();
         return checkpoint(applied, _ -> true);
     }
 
     /** Releases the pinned checkpoint and ends all snapshot leases. */
     public void unpin() {
-        running.lock();
+        checkpointLock.lock();
         try {
             pinned.release();
             leases.forEach(Lease::revoke);
         } finally {
-            running.unlock();
+            checkpointLock.unlock();
         }
     }
 
     /** Runs a task that reopens collections, which deletes all their commits except the last. Pins are released first. No checkpoint runs during the task, because it would record partially replayed state as complete. */
-    public void unpinned(Runnable reopening) {
-        running.lock();
+    public void runUnpinned(Runnable reopening) {
+        checkpointLock.lock();
         try {
             unpin();
             reopening.run();
         } finally {
-            running.unlock();
+            checkpointLock.unlock();
         }
     }
 
-    /** @param hold optionally pins the committed state. It returns false if one of the collections has been dropped in the meantime. */
-    private Lsn checkpoint(Source applied, Predicate<Applier.Image> hold) {
-        running.lock();
+    /** @param pin optionally pins the committed state. It returns false if one of the collections has been dropped in the meantime. */
+    private Lsn checkpoint(Source applied, Predicate<Applier.Image> pin) {
+        checkpointLock.lock();
         try {
-            forgetBytes();
-            Written written = commit(applied);
-            while (!hold.test(written.image)) written = commit(applied); // A collection was dropped concurrently, so try again.
-            files.deleteDroppedFolders(written.image.state().lsn(), held());
-            covered = coveredOnDisk(written.image.state(), written.folded);
+            resetAppliedBytes();
+            WrittenCatalog written = commit(applied);
+            while (!pin.test(written.image)) written = commit(applied); // A collection was dropped concurrently, so try again.
+            files.deleteDroppedFolders(written.image.state().lsn(), leasedLsns());
+            covered = coveredOnDisk(written.image.state(), written.flushedLsns);
             trim();
-            memory.forgetRepeats(covered);
+            deduplicationTable.discardDuplicatesUpTo(covered);
             return covered;
         } finally {
-            running.unlock();
+            checkpointLock.unlock();
         }
     }
 
@@ -251,23 +251,23 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
      * Returns the LSN up to which recovery of the catalog and all collections no longer needs the log. A collection recovers from its commit's LSN or its LSN in the catalog, whichever is higher.
      *
      * @param state the state in the catalog on disk
-     * @param folded each collection's flushed LSN in the catalog on disk
+     * @param flushedLsns each collection's flushed LSN in the catalog on disk
      */
-    private Lsn coveredOnDisk(AppliedState state, Map<CollectionId, Lsn> folded) {
+    private Lsn coveredOnDisk(AppliedState state, Map<CollectionId, Lsn> flushedLsns) {
         return state.catalog().coveredByAll(
-                state.lsn(), id -> Collections.max(List.of(folded.getOrDefault(id, Lsn.NONE), files.committedLsn(id))));
+                state.lsn(), id -> Collections.max(List.of(flushedLsns.getOrDefault(id, Lsn.NONE), files.committedLsn(id))));
     }
 
     /** Trims the log entries that no recovery, follower or pin needs. */
     private void trim() {
-        if (logKept) return;
-        wal.retention().trimTo(covered.next(), lowRoom.getAsBoolean() ? retention.withoutFollowers() : retention);
+        if (trimDisabled) return;
+        wal.retention().trimTo(covered.next(), diskLow.getAsBoolean() ? retention.withoutFollowers() : retention);
     }
 
-    private Written commit(Source applied) {
+    private WrittenCatalog commit(Source applied) {
         Lsn upTo = appliedLsn.get();
         files.prepareCommits(upTo);
-        Written written = writeCatalog(applied);
+        WrittenCatalog written = writeCatalog(applied);
         files.finishCommits();
         return written;
     }
@@ -284,39 +284,39 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         tasks.closeAndWait();
     }
 
-    /** @param folded each collection's flushed LSN as written to the catalog file. Only these durable values may be used to trim the log. */
-    private record Written(Applier.Image image, Map<CollectionId, Lsn> folded) {}
+    /** @param flushedLsns each collection's flushed LSN as written to the catalog file. Only these durable values may be used to trim the log. */
+    private record WrittenCatalog(Applier.Image image, Map<CollectionId, Lsn> flushedLsns) {}
 
-    private Written writeCatalog(Source applied) {
+    private WrittenCatalog writeCatalog(Source applied) {
         Applier.Image image = applied.capture();
         AppliedState state = image.state();
-        var folded = new HashMap<CollectionId, Lsn>();
-        for (StoredCollection each : state.catalog().storedCollections()) folded.put(each.id(), files.flushedLsn(each.id(), state.lsn()));
-        file.write(image, id -> folded.getOrDefault(id, Lsn.NONE));
-        files.deleteDroppedFolders(state.lsn(), held());
-        return new Written(image, folded);
+        var flushedLsns = new HashMap<CollectionId, Lsn>();
+        for (StoredCollection each : state.catalog().storedCollections()) flushedLsns.put(each.id(), files.flushedLsn(each.id(), state.lsn()));
+        file.write(image, id -> flushedLsns.getOrDefault(id, Lsn.NONE));
+        files.deleteDroppedFolders(state.lsn(), leasedLsns());
+        return new WrittenCatalog(image, flushedLsns);
     }
 
     /**
      * Returns the LSNs of the checkpoints that other nodes are copying, which still need the files of collections
      * dropped since. The pinned checkpoint keeps no such files, see {@link PinnedCheckpoint}.
      */
-    private List<Lsn> held() {
+    private List<Lsn> leasedLsns() {
         return leases.stream().map(Lease::checkpointLsn).toList();
     }
 
     private void run() {
         while (true) {
-            Wanted now = takeRequest();
-            if (now == Wanted.NOTHING) return;
-            running.lock();
+            Action now = takeRequest();
+            if (now == Action.NOTHING) return;
+            checkpointLock.lock();
             try {
-                if (unpinWanted) {
-                    unpinWanted = false;
-                    wal.retention().lapsePins();
+                if (unpinRequested) {
+                    unpinRequested = false;
+                    wal.retention().expirePins();
                 }
                 // Expiring pins and trimming need no disk space. Other work can wait for the next interval, because the log has all data.
-                switch (noRoom.getAsBoolean() ? Wanted.TRIM : now) {
+                switch (diskFull.getAsBoolean() ? Action.TRIM : now) {
                     case ALL -> checkpoint(source, _ -> true);
                     case CATALOG -> writeCatalog(source);
                     case TRIM -> {
@@ -326,24 +326,24 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     }
                     case NOTHING -> throw new IllegalStateException("unreachable: NOTHING is handled above");
                 }
-            } catch (LogFailedException told) {
+            } catch (LogFailedException alreadyReported) {
                 // The log has already reported the failure, and writers receive it.
             } catch (RuntimeException | Error failed) { // Keep this thread alive, or the log would grow until the disk is full.
                 // The log still has all data, and the next checkpoint retries.
                 log.atWarn().setCause(failed).log("checkpoint failed");
             } finally {
-                running.unlock();
+                checkpointLock.unlock();
             }
         }
     }
 
     /** Takes the pending request. If there is none, ends the background task and restarts the interval. */
-    private Wanted takeRequest() {
+    private Action takeRequest() {
         lock.lock();
         try {
-            Wanted now = stopped ? Wanted.NOTHING : wanted;
-            wanted = Wanted.NOTHING;
-            if (now == Wanted.NOTHING) {
+            Action now = stopped ? Action.NOTHING : pendingAction;
+            pendingAction = Action.NOTHING;
+            if (now == Action.NOTHING) {
                 taskActive = false;
                 intervalStartNanos = System.nanoTime();
             }
@@ -357,23 +357,23 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private void checkInterval() {
         lock.lock();
         try {
-            Duration left = taskActive ? interval : interval.minusNanos(System.nanoTime() - intervalStartNanos);
-            if (!left.isPositive()) {
-                want(appliedBytes > 0 ? Wanted.ALL : Wanted.TRIM); // Trim even when idle, because followers may have advanced or pins expired.
-                left = interval;
+            Duration remainingNanos = taskActive ? interval : interval.minusNanos(System.nanoTime() - intervalStartNanos);
+            if (!remainingNanos.isPositive()) {
+                request(appliedBytes > 0 ? Action.ALL : Action.TRIM); // Trim even when idle, because followers may have advanced or pins expired.
+                remainingNanos = interval;
             }
-            tasks.schedule(this::checkInterval, left);
+            tasks.schedule(this::checkInterval, remainingNanos);
         } finally {
             lock.unlock();
         }
     }
 
-    private void want(Wanted more) {
-        if (more.compareTo(wanted) > 0) wanted = more;
+    private void request(Action action) {
+        if (action.compareTo(pendingAction) > 0) pendingAction = action;
         if (started && !taskActive) taskActive = tasks.execute(this::run);
     }
 
-    private void forgetBytes() {
+    private void resetAppliedBytes() {
         lock.lock();
         try {
             appliedBytes = 0;

@@ -2,7 +2,7 @@ package io.lynse.storage.checkpoint;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
-import io.lynse.storage.apply.Commitment;
+import io.lynse.storage.apply.CommitTracker;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DataDirectory;
@@ -27,25 +27,25 @@ public final class CopiedDirectory {
 
     /** Recovers the directory if necessary. No recovery is needed if it is not a copy, or if it has no pinned checkpoint because it was copied from a stopped node. */
     public static void restore(DataDirectory directory, DatasetFormat format, LogSettings settings, Path wal, Path collections, CatalogFile catalog, CatalogFile pinned) {
-        CatalogFile.Content found = directory.isCopy() ? pinned.readIfExists().orElse(null) : null;
-        if (found != null) {
-            Lsn last = WriteAheadLog.mendCopy(wal, settings, found.logFrom(), found.state().lsn());
-            Lsn committed = Commitment.limit(directory, last);
-            for (StoredCollection collection : found.state().catalog().storedCollections()) {
-                restoreFiles(format, collection.id(), collections, found, committed);
+        CatalogFile.Content pinnedCatalog = directory.isCopy() ? pinned.readIfExists().orElse(null) : null;
+        if (pinnedCatalog != null) {
+            Lsn last = WriteAheadLog.repairCopy(wal, settings, pinnedCatalog.logFrom(), pinnedCatalog.state().lsn());
+            Lsn committed = CommitTracker.clampToLogEnd(directory, last);
+            for (StoredCollection collection : pinnedCatalog.state().catalog().storedCollections()) {
+                restoreFiles(format, collection.id(), collections, pinnedCatalog, committed);
             }
-            catalog.write(found.applied(), id -> found.folded().getOrDefault(id, Lsn.NONE));
+            catalog.write(pinnedCatalog.applied(), id -> pinnedCatalog.flushedLsns().getOrDefault(id, Lsn.NONE));
             log.atWarn().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId())
-                    .addKeyValue("checkpoint_lsn", found.state().lsn()).addKeyValue("lsn", last).log("recovered a data directory that was copied from a running node");
+                    .addKeyValue("checkpoint_lsn", pinnedCatalog.state().lsn()).addKeyValue("lsn", last).log("recovered a data directory that was copied from a running node");
         }
-        directory.settle();
+        directory.markAsOriginal();
     }
 
-    private static void restoreFiles(DatasetFormat format, CollectionId id, Path collections, CatalogFile.Content found, Lsn committed) {
-        Path folder = collections.resolve(id.toString());
-        long generation = found.commits().getOrDefault(id, 0L);
-        if (generation > 0) format.restoreCommit(folder, generation, committed);
+    private static void restoreFiles(DatasetFormat format, CollectionId id, Path collections, CatalogFile.Content pinnedCatalog, Lsn committed) {
+        Path path = collections.resolve(id.toString());
+        long generation = pinnedCatalog.commits().getOrDefault(id, 0L);
+        if (generation > 0) format.restoreCommit(path, generation, committed);
         // Without a commit or a flushed LSN, the log has all of the collection's data. With only a flushed LSN, the collection was unavailable and stays so.
-        else if (found.folded().getOrDefault(id, Lsn.NONE).equals(Lsn.NONE)) format.deleteFolder(folder);
+        else if (pinnedCatalog.flushedLsns().getOrDefault(id, Lsn.NONE).equals(Lsn.NONE)) format.deleteFolder(path);
     }
 }

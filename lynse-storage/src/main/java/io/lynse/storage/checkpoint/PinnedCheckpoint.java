@@ -8,7 +8,7 @@ import io.lynse.storage.log.WriteAheadLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint that makes a plain copy of a live data directory recoverable, despite writes and merges during the copy. It consists of a separate catalog ({@code catalog.pinned}) and the files that this catalog needs, retained as a {@link HeldCheckpoint}. The pin lasts until the next one is taken, it reaches its maximum age, disk space runs low, or the node stops. {@link CopiedDirectory} recovers from it. Guarded by the checkpoint lock in {@link Checkpoints}.
+ * The checkpoint that makes a plain copy of a live data directory recoverable, despite writes and merges during the copy. It consists of a separate catalog ({@code catalog.pinned}) and the files that this catalog needs, retained as a {@link RetainedCheckpoint}. The pin lasts until the next one is taken, it reaches its maximum age, disk space runs low, or the node stops. {@link CopiedDirectory} recovers from it. Guarded by the checkpoint lock in {@link Checkpoints}.
  *
  * <p>A drop deletes the collection's files despite the pin, so that it frees the disk space. The collection stays in the pinned catalog, because replaying the log must give the same results as on the source node. A copy opens the collection as unavailable and then replays the drop. If the log was copied before the drop and the files after it, the collection stays unavailable in the copy until it is dropped there too. Other collections are not affected.
  *
@@ -21,7 +21,7 @@ public final class PinnedCheckpoint {
     private final CatalogFile file;
     private final DatasetFiles files;
     private final WriteAheadLog wal;
-    private @Nullable HeldCheckpoint held;
+    private @Nullable RetainedCheckpoint retained;
 
     public PinnedCheckpoint(CatalogFile file, DatasetFiles files, WriteAheadLog wal) {
         this.file = file;
@@ -35,30 +35,30 @@ public final class PinnedCheckpoint {
      * @param image the catalog that was written with the commits
      * @return false if a collection was dropped in the meantime. Nothing is changed then, and the caller must take another checkpoint.
      */
-    boolean take(Applier.Image image) {
-        HeldCheckpoint taken = HeldCheckpoint.take(image, files, wal, "checkpoint", "pinned for a file-level backup", this::release);
-        if (taken == null) return false;
+    boolean pin(Applier.Image image) {
+        RetainedCheckpoint checkpoint = RetainedCheckpoint.retain(image, files, wal, "checkpoint", "pinned for a file-level backup", this::release);
+        if (checkpoint == null) return false;
         try {
-            file.write(image, taken::folded, taken.log().from(), id -> generation(taken, id));
+            file.write(image, checkpoint::flushedLsn, checkpoint.log().from(), id -> generation(checkpoint, id));
         } catch (RuntimeException failed) {
-            taken.close();
+            checkpoint.close();
             throw failed;
         }
-        HeldCheckpoint before = held;
-        held = taken;
-        if (before != null) before.close();
+        RetainedCheckpoint previous = retained;
+        retained = checkpoint;
+        if (previous != null) previous.close();
         return true;
     }
 
     /** Releases the pin. The next trim may delete the log entries. */
     void release() {
         file.delete(); // Delete the catalog first, so that no copy contains it without its files.
-        if (held != null) held.close();
-        held = null;
+        if (retained != null) retained.close();
+        retained = null;
     }
 
-    private static long generation(HeldCheckpoint taken, CollectionId id) {
-        CommitPin pin = taken.commits().get(id);
+    private static long generation(RetainedCheckpoint checkpoint, CollectionId id) {
+        CommitPin pin = checkpoint.commits().get(id);
         return pin == null ? 0 : pin.generation();
     }
 }

@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
  *
  * @param path the path relative to the data directory: {@code catalog}, {@code log/SEQUENCE.wal} or {@code collections/ID/NAME}. Any other path is rejected, so a manifest received over the network cannot name files elsewhere.
  * @param bytes the file length
- * @param summedBytes the length of the prefix that the checksum covers. For Lucene files, this excludes the last eight bytes, which store the checksum.
+ * @param checksummedBytes the length of the prefix that the checksum covers. For Lucene files, this excludes the last eight bytes, which store the checksum.
  * @param crc32 the CRC-32 checksum, as computed by Lucene
  */
-public record CheckpointFile(String path, long bytes, long summedBytes, int crc32) {
+public record CheckpointFile(String path, long bytes, long checksummedBytes, int crc32) {
 
     public static final String CATALOG = "catalog";
 
@@ -22,8 +22,8 @@ public record CheckpointFile(String path, long bytes, long summedBytes, int crc3
         if (!path.equals(CATALOG) && !LOG.matcher(path).matches() && !COLLECTION.matcher(path).matches()) {
             throw new IllegalArgumentException("invalid checkpoint file path: " + path);
         }
-        if (bytes < 0 || summedBytes < 0 || summedBytes > bytes) {
-            throw new IllegalArgumentException("invalid lengths for " + path + ": " + bytes + " bytes, of which " + summedBytes + " are checksummed");
+        if (bytes < 0 || checksummedBytes < 0 || checksummedBytes > bytes) {
+            throw new IllegalArgumentException("invalid lengths for " + path + ": " + bytes + " bytes, of which " + checksummedBytes + " are checksummed");
         }
     }
 }

@@ -8,27 +8,27 @@ import java.util.List;
  * Protects the files of one Lucene commit from deletion until it is closed.
  *
  * @param generation the commit generation, as in the name of its {@code segments_N} file
- * @param lists lists the files of the commit
+ * @param lister lists the files of the commit
  * @param release releases the pin. Does nothing if the collection is closed.
  */
-public record CommitPin(long generation, Lists lists, Runnable release) implements AutoCloseable {
+public record CommitPin(long generation, FileLister lister, Runnable release) implements AutoCloseable {
 
     /** Lists the files and reads the checksum from the footer of each. */
-    public interface Lists {
-        List<CheckpointFile> files(String folder) throws IOException;
+    public interface FileLister {
+        List<CheckpointFile> files(String prefix) throws IOException;
     }
 
     /**
      * Returns the files of the commit.
      *
-     * @param folder the prefix for the file names
+     * @param prefix the prefix for the file names
      * @throws UncheckedIOException if a file is unreadable or its footer is corrupt
      */
-    public List<CheckpointFile> files(String folder) {
+    public List<CheckpointFile> files(String prefix) {
         try {
-            return lists.files(folder);
+            return lister.files(prefix);
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read the files in " + folder + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException("cannot read the files in " + prefix + ": " + failure.getMessage(), failure);
         }
     }
 

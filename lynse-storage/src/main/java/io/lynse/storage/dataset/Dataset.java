@@ -2,7 +2,7 @@ package io.lynse.storage.dataset;
 
 import io.lynse.model.CollectionName;
 import io.lynse.model.Lsn;
-import io.lynse.storage.entry.Applied;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -34,7 +34,7 @@ public interface Dataset extends AutoCloseable {
     interface ChecksumView extends AutoCloseable {
 
         /** Computes the checksum on the process's checksum thread. Returns null if a collection cannot be read. */
-        @Nullable StateSum compute();
+        @Nullable StateChecksum compute();
 
         @Override
         void close();
@@ -51,11 +51,11 @@ public interface Dataset extends AutoCloseable {
 
     /**
      * Applies a committed entry, on the apply thread and in LSN order. The result must depend only on earlier entries.
-     * An entry that cannot take effect changes nothing and returns {@link Applied.Refused}.
+     * An entry that cannot take effect changes nothing and returns {@link ApplyResult.Rejected}.
      *
      * @throws CollectionUnavailableException if the files of the target collection failed; the entry stays in the log
      */
-    Applied.Result apply(Lsn lsn, Operation operation);
+    ApplyResult.Result apply(Lsn lsn, Operation operation);
 
     /**
      * Applies an entry that the catalog already includes, on the apply thread. Only a collection that lacks the entry
@@ -63,7 +63,7 @@ public interface Dataset extends AutoCloseable {
      *
      * @throws CollectionUnavailableException as {@link #apply}
      */
-    Applied.Result reapply(Lsn lsn, Operation operation);
+    ApplyResult.Result reapply(Lsn lsn, Operation operation);
 
     /** Returns whether a collection failed on a full disk and waits for {@link #reopenAfterDiskFull}. */
     boolean failedOnFullDisk();
@@ -77,7 +77,7 @@ public interface Dataset extends AutoCloseable {
     void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter);
 
     /** Reads all stored data once at the given pace. Returns whether all of it is intact. */
-    boolean scrub(ScrubPace pace);
+    boolean scrub(ScrubRateLimiter pace);
 
     /** Retains the current rows for a checksum, on the apply thread. Returns null if a collection is unavailable. */
     @Nullable ChecksumView checksumView();

@@ -3,7 +3,7 @@ package io.lynse.storage.dataset;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Lsn;
 import io.lynse.storage.directory.DataDirectory;
-import io.lynse.storage.entry.Decoded;
+import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.CatalogState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ public interface DatasetFormat {
     boolean supports(int type, int version);
 
     /** Decodes a payload without reading any state. A malformed payload gives an invalid operation, not an exception. */
-    Decoded decodeEntry(int type, int version, ByteBuffer payload);
+    DecodedEntry decodeEntry(int type, int version, ByteBuffer payload);
 
     /** Returns the catalog of a new data directory. */
     DatasetCatalog emptyCatalog();

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Replaces small files atomically. After a crash, a reader sees either the old or the new content. The content is written to a temporary file, fsynced and renamed over the old file. The directory is then fsynced, because a power failure could otherwise undo the rename. */
 public final class AtomicFile {
 
-    private static final String TEMPORARY = ".tmp";
+    private static final String TEMPORARY_SUFFIX = ".tmp";
 
     private AtomicFile() {}
 
@@ -25,16 +25,16 @@ public final class AtomicFile {
      * @throws UncheckedIOException naming the file
      */
     public static void write(Path file, byte[] content) {
-        Path beside = file.resolveSibling(file.getFileName() + TEMPORARY);
+        Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
         try {
             try (FileChannel out = FileChannel.open(
-                    beside, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-                ByteBuffer left = ByteBuffer.wrap(content);
-                while (left.hasRemaining()) out.write(left);
+                    temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                ByteBuffer buffer = ByteBuffer.wrap(content);
+                while (buffer.hasRemaining()) out.write(buffer);
                 out.force(true);
             }
-            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            forceDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot write " + file + ": " + failure.getMessage(), failure);
         }
@@ -56,14 +56,14 @@ public final class AtomicFile {
     }
 
     /** Durably creates a directory and any missing parents. The parent is fsynced even if the directory exists, because the process that created it may have crashed before its fsync. */
-    public static void makeDirectory(Path given) throws IOException {
-        Path directory = given.toAbsolutePath();
+    public static void makeDirectory(Path path) throws IOException {
+        Path directory = path.toAbsolutePath();
         Path parent = Objects.requireNonNull(directory.getParent(), "the directory has no parent");
         if (!Files.isDirectory(directory)) {
             if (!Files.isDirectory(parent)) makeDirectory(parent);
             Files.createDirectories(directory); // Tolerates concurrent creation.
         }
-        forceDirectory(parent);
+        syncDirectory(parent);
     }
 
     /**
@@ -73,14 +73,14 @@ public final class AtomicFile {
      */
     public static void delete(Path file) {
         try {
-            if (Files.deleteIfExists(file)) forceDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
+            if (Files.deleteIfExists(file)) syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot delete " + file + ": " + failure.getMessage(), failure);
         }
     }
 
     /** Makes creations, renames and deletions in a directory durable. */
-    public static void forceDirectory(Path directory) throws IOException {
+    public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

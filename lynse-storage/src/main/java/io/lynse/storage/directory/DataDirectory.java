@@ -35,7 +35,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static final String LOCK = "lynse.lock";
     private static final String NODE_ID = "node.id";
-    private static final String PLACE = "node.place";
+    private static final String FINGERPRINT = "node.place";
     private static final String ADOPTED = "node.adopted";
 
     private final Path path;
@@ -53,10 +53,10 @@ public final class DataDirectory implements AutoCloseable {
      *
      * @throws DataDirectoryException if the directory cannot be used. The message names it and says what to do.
      */
-    public static DataDirectory open(Path given) {
-        Path path = given.toAbsolutePath().normalize();
+    public static DataDirectory open(Path directory) {
+        Path path = directory.toAbsolutePath().normalize();
         create(path);
-        if (readId(path).isEmpty()) refuseForeign(path); // Check before locking, which creates a file.
+        if (readId(path).isEmpty()) rejectForeignFiles(path); // Check before locking, which creates a file.
         FileChannel channel = lock(path);
         try {
             // Read the id again, because the previous lock holder may have created it.
@@ -71,35 +71,35 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Assigns a new node id to a directory that was copied from another node. The adoption is recorded, so the node can keep the option across restarts without changing its id again. A copy of the adopted directory is still detected.
      *
-     * @param originals the subdirectory that belongs only to the source node. It is renamed, not deleted.
+     * @param sourceOnlyDirectory the subdirectory that belongs only to the source node. It is renamed, not deleted.
      * @return the source node's id, or empty if there was nothing to adopt
      * @throws DataDirectoryException if {@link #open} fails or the subdirectory cannot be renamed
      */
-    public static Optional<NodeId> adoptCopy(Path given, String originals) {
-        boolean isNew = !Files.exists(given.resolve(NODE_ID));
-        try (DataDirectory copy = open(given)) {
-            if (copy.placeIn(ADOPTED).filter(written -> Arrays.equals(written, copy.place())).isPresent()) return Optional.empty();
+    public static Optional<NodeId> adoptCopy(Path directory, String sourceOnlyDirectory) {
+        boolean isNew = !Files.exists(directory.resolve(NODE_ID));
+        try (DataDirectory copy = open(directory)) {
+            if (copy.readFingerprint(ADOPTED).filter(written -> Arrays.equals(written, copy.fingerprint())).isPresent()) return Optional.empty();
             if (isNew) { // Record a new directory too. Otherwise, the next start would treat it as a copy.
-                AtomicFile.write(copy.path.resolve(ADOPTED), copy.place());
+                AtomicFile.write(copy.path.resolve(ADOPTED), copy.fingerprint());
                 return Optional.empty();
             }
             boolean isFresh = copy.isCopy();
             // Change the id after the rename. After a crash in between, the directory still has the source's id, which no cluster accepts at this address.
-            copy.putAside(originals);
+            copy.renameWithNodeId(sourceOnlyDirectory);
             newId(copy.path);
-            if (!isFresh) copy.settle(); // The new id file must not make a directory that was already in use look freshly copied.
-            AtomicFile.write(copy.path.resolve(ADOPTED), copy.place());
+            if (!isFresh) copy.markAsOriginal(); // The new id file must not make a directory that was already in use look freshly copied.
+            AtomicFile.write(copy.path.resolve(ADOPTED), copy.fingerprint());
             return Optional.of(copy.nodeId);
         }
     }
 
-    private void putAside(String folder) {
-        Path from = path.resolve(folder);
+    private void renameWithNodeId(String subdirectory) {
+        Path from = path.resolve(subdirectory);
         if (!Files.exists(from)) return;
-        Path to = path.resolve(folder + ".of-" + nodeId);
+        Path to = path.resolve(subdirectory + ".of-" + nodeId);
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.forceDirectory(path);
+            AtomicFile.syncDirectory(path);
         } catch (IOException failure) {
             throw new DataDirectoryException("cannot rename " + from + " to " + to + " (" + failure + "); move it out of the data directory manually", failure);
         }
@@ -113,29 +113,29 @@ public final class DataDirectory implements AutoCloseable {
         return nodeId;
     }
 
-    /** Returns whether this directory is a copy (made with {@code cp} or restored from a backup) on which {@link #settle} has not been called. */
+    /** Returns whether this directory is a copy (made with {@code cp} or restored from a backup) on which {@link #markAsOriginal} has not been called. */
     public boolean isCopy() {
-        return placeIn(PLACE).filter(written -> !Arrays.equals(written, place())).isPresent();
+        return readFingerprint(FINGERPRINT).filter(written -> !Arrays.equals(written, fingerprint())).isPresent();
     }
 
     /** Records the current fingerprint, so that this directory no longer counts as a copy. */
-    public void settle() {
-        byte[] place = place();
-        if (placeIn(PLACE).filter(written -> Arrays.equals(written, place)).isEmpty()) AtomicFile.write(path.resolve(PLACE), place);
+    public void markAsOriginal() {
+        byte[] fingerprint = fingerprint();
+        if (readFingerprint(FINGERPRINT).filter(written -> Arrays.equals(written, fingerprint)).isEmpty()) AtomicFile.write(path.resolve(FINGERPRINT), fingerprint);
     }
 
-    private Optional<byte[]> placeIn(String file) {
+    private Optional<byte[]> readFingerprint(String file) {
         return AtomicFile.read(path.resolve(file));
     }
 
     /** Returns the fingerprint of the id file. A copied file has a different inode or, if the inode numbers coincide, a different change time. */
-    private byte[] place() {
+    private byte[] fingerprint() {
         Path file = path.resolve(NODE_ID);
         try {
-            Object place = file.getFileSystem().supportedFileAttributeViews().contains("unix")
+            Object fingerprint = file.getFileSystem().supportedFileAttributeViews().contains("unix")
                     ? Files.getAttribute(file, "unix:ino") + " " + Files.getAttribute(file, "unix:ctime")
                     : Files.readAttributes(file, BasicFileAttributes.class).creationTime();
-            return (place + "\n").getBytes(StandardCharsets.UTF_8);
+            return (fingerprint + "\n").getBytes(StandardCharsets.UTF_8);
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read " + file + ": " + failure.getMessage(), failure);
         }
@@ -177,22 +177,22 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException failure) {
             throw new DataDirectoryException("cannot write to the data directory " + path + " (" + failure + ")", failure);
         }
-        DataDirectoryException refusal;
+        DataDirectoryException lockFailure;
         try {
             FileLock lock = channel.tryLock();
             if (lock != null) return channel;
-            refusal = new DataDirectoryException(
+            lockFailure = new DataDirectoryException(
                     "the data directory " + path + " is in use by another process; stop that process or specify another directory", null);
-        } catch (OverlappingFileLockException here) {
-            refusal = new DataDirectoryException("the data directory " + path + " is already in use by this process", here);
+        } catch (OverlappingFileLockException alreadyLocked) {
+            lockFailure = new DataDirectoryException("the data directory " + path + " is already in use by this process", alreadyLocked);
         } catch (IOException failure) {
-            refusal = new DataDirectoryException("cannot lock the data directory " + path + " (" + failure + ")", failure);
+            lockFailure = new DataDirectoryException("cannot lock the data directory " + path + " (" + failure + ")", failure);
         }
-        closeQuietly(channel, refusal);
-        throw refusal;
+        closeQuietly(channel, lockFailure);
+        throw lockFailure;
     }
 
-    private static void refuseForeign(Path path) {
+    private static void rejectForeignFiles(Path path) {
         try (Stream<Path> files = Files.list(path)) {
             Optional<String> foreign = files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.startsWith(".") && !name.equals("lost+found") && !name.startsWith(LOCK) && !name.startsWith(NODE_ID))
@@ -221,9 +221,9 @@ public final class DataDirectory implements AutoCloseable {
                 throw new IllegalArgumentException("invalid node id or checksum");
             }
             return new NodeId(id);
-        } catch (IllegalArgumentException damaged) {
+        } catch (IllegalArgumentException invalid) {
             throw new DataDirectoryException("the file " + path.resolve(NODE_ID)
-                    + " does not contain a valid node id; restore the id from the cluster metadata, which lists all member ids, or start with an empty directory", damaged);
+                    + " does not contain a valid node id; restore the id from the cluster metadata, which lists all member ids, or start with an empty directory", invalid);
         }
     }
 
@@ -239,11 +239,11 @@ public final class DataDirectory implements AutoCloseable {
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
-    private static void closeQuietly(FileChannel channel, @Nullable Exception because) {
+    private static void closeQuietly(FileChannel channel, @Nullable Exception cause) {
         try {
             channel.close();
         } catch (IOException failure) {
-            if (because != null) because.addSuppressed(failure);
+            if (cause != null) cause.addSuppressed(failure);
         }
     }
 }

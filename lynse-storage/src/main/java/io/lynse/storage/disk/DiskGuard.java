@@ -13,36 +13,36 @@ public final class DiskGuard implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DiskGuard.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
-    private static final int ROOM_LOOKS = 10;
-    private static final int EXHAUSTED_PART = 4; // The disk is exhausted below a quarter of the hard watermark.
-    private static final int COPIES = 2; // An entry is stored twice: in the log and in the segments.
+    private static final int CHECKS_PER_RESUME = 10;
+    private static final int EXHAUSTED_DIVISOR = 4; // The disk is exhausted below a quarter of the hard watermark.
+    private static final int WRITE_AMPLIFICATION = 2; // An entry is stored twice: in the log and in the segments.
 
     private final DiskSpace disk;
-    private final Watermarks marks;
+    private final Watermarks watermarks;
     private final Runnable onShortage;
-    private final Runnable onRoom;
+    private final Runnable onSpaceAvailable;
     private final TaskGroup tasks;
 
     private volatile DiskLevel level = DiskLevel.OK;
     private volatile long free = Long.MAX_VALUE;
     private volatile boolean closed;
-    private long looks; // Accessed only by the polling thread.
+    private long checkCount; // Accessed only by the polling thread.
 
     /**
      * @param onShortage frees disk space. It runs whenever the level gets worse, even on an exhausted disk.
-     * @param onRoom resumes work that a full disk stopped. It runs when the disk is no longer full, and every 10 seconds while it is not full.
+     * @param onSpaceAvailable resumes work that a full disk stopped. It runs when the disk is no longer full, and every 10 seconds while it is not full.
      */
-    public DiskGuard(DiskSpace disk, Watermarks marks, Runnable onShortage, Runnable onRoom, TaskGroup tasks) {
+    public DiskGuard(DiskSpace disk, Watermarks watermarks, Runnable onShortage, Runnable onSpaceAvailable, TaskGroup tasks) {
         this.tasks = tasks;
         this.disk = disk;
-        this.marks = marks;
+        this.watermarks = watermarks;
         this.onShortage = onShortage;
-        this.onRoom = onRoom;
+        this.onSpaceAvailable = onSpaceAvailable;
     }
 
     /** Checks the disk now, and then periodically until the guard is closed. */
     public void start() {
-        look();
+        checkFreeSpace();
         tasks.schedule(this::start, INTERVAL);
     }
 
@@ -56,39 +56,39 @@ public final class DiskGuard implements AutoCloseable {
     }
 
     public Watermarks watermarks() {
-        return marks;
+        return watermarks;
     }
 
     /** Returns whether there is too little space even to flush accepted writes. Any write that can be postponed should be. */
     public boolean isExhausted() {
-        return !closed && free < marks.hardFreeBytes() / EXHAUSTED_PART; // Polling stops after close, so waiters would otherwise wait forever.
+        return !closed && free < watermarks.hardFreeBytes() / EXHAUSTED_DIVISOR; // Polling stops after close, so waiters would otherwise wait forever.
     }
 
     /** Returns the error with which to reject a write of this size, or null if it is allowed. Operations that free space skip this check. */
-    public @Nullable LynseError refusal(long bytes) {
-        if (level != DiskLevel.FULL && marks.fits(free, COPIES * bytes)) return null;
+    public @Nullable LynseError rejectionFor(long bytes) {
+        if (level != DiskLevel.FULL && watermarks.fits(free, WRITE_AMPLIFICATION * bytes)) return null;
         return new LynseError.Unavailable(
-                "the disk of this node is full: " + free + " bytes are free, and " + marks.hardFreeBytes()
+                "the disk of this node is full: " + free + " bytes are free, and " + watermarks.hardFreeBytes()
                         + " must remain free; reads, deletes, compaction and drops still work", RETRY_AFTER);
     }
 
     /** Checks the free space now. Must not be called concurrently. */
-    void look() {
+    void checkFreeSpace() {
         try {
             long now = disk.freeBytes();
             DiskLevel before = level;
-            DiskLevel next = marks.next(before, now);
+            DiskLevel next = watermarks.next(before, now);
             free = now;
             level = next;
-            looks++;
-            if (next != DiskLevel.FULL && (before == DiskLevel.FULL || looks % ROOM_LOOKS == 0)) onRoom.run();
+            checkCount++;
+            if (next != DiskLevel.FULL && (before == DiskLevel.FULL || checkCount % CHECKS_PER_RESUME == 0)) onSpaceAvailable.run();
             if (next == before) return;
             var event = next == DiskLevel.FULL ? log.atError() : next == DiskLevel.LOW ? log.atWarn() : log.atInfo();
-            event.addKeyValue("disk_level", next.text()).addKeyValue("free_bytes", now).addKeyValue("soft_free_bytes", marks.softFreeBytes())
-                    .addKeyValue("hard_free_bytes", marks.hardFreeBytes()).log("disk space level changed");
+            event.addKeyValue("disk_level", next.text()).addKeyValue("free_bytes", now).addKeyValue("soft_free_bytes", watermarks.softFreeBytes())
+                    .addKeyValue("hard_free_bytes", watermarks.hardFreeBytes()).log("disk space level changed");
             if (next.compareTo(before) > 0) onShortage.run();
-        } catch (RuntimeException unknown) {
-            log.atWarn().setCause(unknown).log("disk space check failed");
+        } catch (RuntimeException failure) {
+            log.atWarn().setCause(failure).log("disk space check failed");
         }
     }
 

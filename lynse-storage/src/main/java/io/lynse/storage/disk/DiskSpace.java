@@ -20,8 +20,8 @@ public interface DiskSpace {
             public long freeBytes() {
                 try {
                     return Files.getFileStore(directory).getUsableSpace();
-                } catch (IOException unknown) {
-                    throw new UncheckedIOException(unknown);
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
                 }
             }
 
@@ -29,8 +29,8 @@ public interface DiskSpace {
             public long totalBytes() {
                 try {
                     return Files.getFileStore(directory).getTotalSpace();
-                } catch (IOException unknown) {
-                    throw new UncheckedIOException(unknown);
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
                 }
             }
         };

@@ -30,8 +30,8 @@ public record Watermarks(long softFreeBytes, long hardFreeBytes) {
     public DiskLevel next(DiskLevel before, long freeBytes) {
         DiskLevel now = level(freeBytes, softFreeBytes, hardFreeBytes);
         if (now.compareTo(before) >= 0) return now;
-        DiskLevel eased = level(freeBytes, raised(softFreeBytes), raised(hardFreeBytes));
-        return eased.compareTo(before) < 0 ? eased : before;
+        DiskLevel withHysteresis = level(freeBytes, recoveryThreshold(softFreeBytes), recoveryThreshold(hardFreeBytes));
+        return withHysteresis.compareTo(before) < 0 ? withHysteresis : before;
     }
 
     /** Returns whether writing this many more bytes keeps the free space at or above the hard watermark. */
@@ -44,7 +44,7 @@ public record Watermarks(long softFreeBytes, long hardFreeBytes) {
         return free < soft ? DiskLevel.LOW : DiskLevel.OK;
     }
 
-    private static long raised(long mark) {
-        return mark + mark / 10;
+    private static long recoveryThreshold(long watermark) {
+        return watermark + watermark / 10;
     }
 }

@@ -11,4 +11,4 @@ import java.nio.ByteBuffer;
  * @param payload the message; it is not copied and must not be modified
  * @param decoded has an {@link Operation#invalidReason} if the payload is malformed; storage rejects such an entry
  */
-public record ParsedEntry(int type, int version, ByteBuffer payload, Decoded decoded) {}
+public record ParsedEntry(int type, int version, ByteBuffer payload, DecodedEntry decoded) {}

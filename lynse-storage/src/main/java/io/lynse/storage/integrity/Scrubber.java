@@ -1,7 +1,7 @@
 package io.lynse.storage.integrity;
 
-import io.lynse.storage.dataset.ScrubPace;
-import io.lynse.storage.resource.RateLimit;
+import io.lynse.storage.dataset.ScrubRateLimiter;
+import io.lynse.storage.resource.RateLimiter;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskGroup;
 import java.time.Duration;
@@ -18,30 +18,30 @@ import java.util.function.Predicate;
  * Rereads all data of one store periodically, to detect silent disk corruption before a query does. Passes run on the
  * process's scrub thread, within its rate limit. The dataset makes a corrupt collection unavailable.
  */
-public final class Scrubber implements ScrubPace, AutoCloseable {
+public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
 
-    private static final long PASS_LEAST_NANOS = Duration.ofSeconds(10).toNanos(); // between the starts of consecutive passes
+    private static final long PASS_INTERVAL_MIN_NANOS = Duration.ofSeconds(10).toNanos(); // between the starts of consecutive passes
 
-    private static final long GOOD_LEAST_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long VALIDITY_MIN_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private final Predicate<ScrubPace> pass;
+    private final Predicate<ScrubRateLimiter> pass;
     private final TaskGroup tasks;
-    private final RateLimit rate;
+    private final RateLimiter rate;
     private final boolean continuous;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition ending = lock.newCondition();
+    private final Condition wakeUp = lock.newCondition();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong passes = new AtomicLong();
-    private final List<CompletableFuture<Void>> asked = new ArrayList<>();
-    private boolean hurry; // a pass was requested after the current one began
-    private long goodUntil = System.nanoTime();
+    private final List<CompletableFuture<Void>> pendingRequests = new ArrayList<>();
+    private boolean passRequested; // a pass was requested after the current one began
+    private long validUntilNanos = System.nanoTime();
     private boolean stopped;
     private boolean scrubbing;
     private boolean scrubbedBefore;
     private long latestTicket; // identifies the pass that was scheduled last
 
     /** @param pass reads all data once at the given pace, and returns whether it is intact */
-    public Scrubber(Predicate<ScrubPace> pass, StorageResources resources) {
+    public Scrubber(Predicate<ScrubRateLimiter> pass, StorageResources resources) {
         this.pass = pass;
         tasks = resources.newScrubTasks();
         rate = resources.scrubRate();
@@ -62,22 +62,22 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
      *
      * <p>Requests repeat: members whose checksums differ request a pass at every checksum entry, and each must have verified its data. A pass can take hours, and longer on one member than on another. A requested pass therefore stays valid for twice its duration.
      */
-    public CompletableFuture<Void> readAgain() {
+    public CompletableFuture<Void> requestPass() {
         lock.lock();
         try {
-            if (System.nanoTime() - goodUntil < 0) return CompletableFuture.completedFuture(null);
-            var sound = new CompletableFuture<Void>();
-            asked.add(sound);
-            if (!hurry && !scrubbing) schedulePass(0);
-            hurry = true;
-            return sound;
+            if (System.nanoTime() - validUntilNanos < 0) return CompletableFuture.completedFuture(null);
+            var request = new CompletableFuture<Void>();
+            pendingRequests.add(request);
+            if (!passRequested && !scrubbing) schedulePass(0);
+            passRequested = true;
+            return request;
         } finally {
             lock.unlock();
         }
     }
 
-    public Scrubbed scrubbed() {
-        return new Scrubbed(bytes.get(), passes.get());
+    public ScrubStats stats() {
+        return new ScrubStats(bytes.get(), passes.get());
     }
 
     /** Replaces the pass that is scheduled, if any. The caller holds the lock. */
@@ -88,12 +88,12 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
 
     private void runPass(long ticket) {
         if (!beginPass(ticket)) return;
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
-            List<CompletableFuture<Void>> answers = questions();
-            if (pass.test(this) && !answers.isEmpty()) answer(answers, begun);
+            List<CompletableFuture<Void>> requests = currentRequests();
+            if (pass.test(this) && !requests.isEmpty()) completeRequests(requests, startNanos);
         } finally {
-            endPass(begun);
+            endPass(startNanos);
         }
     }
 
@@ -110,46 +110,46 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
         }
     }
 
-    private void endPass(long begun) {
+    private void endPass(long startNanos) {
         lock.lock();
         try {
             scrubbing = false;
-            if (hurry) schedulePass(0);
-            else if (continuous || !asked.isEmpty()) schedulePass(begun + PASS_LEAST_NANOS - System.nanoTime());
+            if (passRequested) schedulePass(0);
+            else if (continuous || !pendingRequests.isEmpty()) schedulePass(startNanos + PASS_INTERVAL_MIN_NANOS - System.nanoTime());
         } finally {
             lock.unlock();
         }
     }
 
-    private List<CompletableFuture<Void>> questions() {
+    private List<CompletableFuture<Void>> currentRequests() {
         lock.lock();
         try {
-            hurry = false;
-            return List.copyOf(asked);
+            passRequested = false;
+            return List.copyOf(pendingRequests);
         } finally {
             lock.unlock();
         }
     }
 
-    private void answer(List<CompletableFuture<Void>> answers, long begun) {
+    private void completeRequests(List<CompletableFuture<Void>> requests, long startNanos) {
         lock.lock();
         try {
             if (stopped) return;
             long now = System.nanoTime();
-            goodUntil = now + Math.max(GOOD_LEAST_NANOS, 2 * (now - begun));
-            asked.removeAll(answers);
+            validUntilNanos = now + Math.max(VALIDITY_MIN_NANOS, 2 * (now - startNanos));
+            pendingRequests.removeAll(requests);
         } finally {
             lock.unlock();
         }
-        answers.forEach(sound -> sound.complete(null));
+        requests.forEach(request -> request.complete(null));
     }
 
     @Override
-    public boolean take(long count) {
-        long waitNanos = rate.take(count).toNanos();
-        boolean goesOn = sleepUntil(System.nanoTime() + waitNanos);
-        if (goesOn) bytes.addAndGet(count);
-        return goesOn;
+    public boolean acquire(long count) {
+        long waitNanos = rate.reserve(count).toNanos();
+        boolean running = sleepUntil(System.nanoTime() + waitNanos);
+        if (running) bytes.addAndGet(count);
+        return running;
     }
 
     /**
@@ -161,10 +161,10 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
         lock.lock();
         try {
             for (long left = nanos - System.nanoTime(); !stopped && left > 0; left = nanos - System.nanoTime()) {
-                boolean unused = ending.await(left, TimeUnit.NANOSECONDS);
+                boolean unused = wakeUp.await(left, TimeUnit.NANOSECONDS);
             }
             return !stopped;
-        } catch (InterruptedException stray) {
+        } catch (InterruptedException interrupted) {
             return false;
         } finally {
             lock.unlock();
@@ -177,7 +177,7 @@ public final class Scrubber implements ScrubPace, AutoCloseable {
         lock.lock();
         try {
             stopped = true;
-            ending.signalAll();
+            wakeUp.signalAll();
         } finally {
             lock.unlock();
         }

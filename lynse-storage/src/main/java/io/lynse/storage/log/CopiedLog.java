@@ -11,22 +11,22 @@ final class CopiedLog {
 
     private CopiedLog() {}
 
-    /** See {@link WriteAheadLog#mendCopy}. */
-    static Lsn mend(LogDisk disk, SegmentFiles files, Lsn from, Lsn upTo) throws IOException {
-        CutIntent.forget(disk); // An interrupted truncation affected only uncommitted entries or entries that are already gone.
-        for (long sequence : left(disk, files.recover(), from)) {
+    /** See {@link WriteAheadLog#repairCopy}. */
+    static Lsn repair(LogDisk disk, SegmentFiles files, Lsn from, Lsn upTo) throws IOException {
+        TruncationIntent.discard(disk); // An interrupted truncation affected only uncommitted entries or entries that are already gone.
+        for (long sequence : obsoleteSegments(disk, files.recover(), from)) {
             disk.delete(SegmentFiles.name(sequence));
         }
-        disk.forceDirectory();
-        RecoveredLog found = LogRecovery.ofCopy(disk, files, upTo);
-        for (Segment segment : found.segments()) {
+        disk.syncDirectory();
+        RecoveredLog recovered = LogRecovery.ofCopy(disk, files, upTo);
+        for (Segment segment : recovered.segments()) {
             LogDisk.File file = segment.file;
             if (file != null) file.close();
         }
-        if (found.lastLsn() < upTo.value()) {
-            throw new LogDamagedException(disk.path(SegmentFiles.name(1)), 0, upTo, "an entry that the checkpoint needs is missing");
+        if (recovered.lastLsn() < upTo.value()) {
+            throw new LogCorruptedException(disk.path(SegmentFiles.name(1)), 0, upTo, "an entry that the checkpoint needs is missing");
         }
-        return new Lsn(found.lastLsn());
+        return new Lsn(recovered.lastLsn());
     }
 
     /** See {@link WriteAheadLog#completeCopy}. */
@@ -35,16 +35,16 @@ final class CopiedLog {
             try (LogDisk.File file = disk.open(SegmentFiles.name(sequence))) {
                 SegmentHeader header = SegmentHeader.read(file);
                 if (header == null || header.sequence() != sequence || file.size() > header.capacity()) {
-                    throw new LogDamagedException(disk.path(SegmentFiles.name(sequence)), 0, Lsn.NONE, "the file does not start with a valid header for this segment");
+                    throw new LogCorruptedException(disk.path(SegmentFiles.name(sequence)), 0, Lsn.NONE, "the file does not start with a valid header for this segment");
                 }
                 SegmentFiles.zero(file, (int) file.size(), header.capacity());
-                file.force();
+                file.sync();
             }
         }
     }
 
     /** Returns the segments to delete, newest first. The log keeps only the contiguous run of valid segments that starts where {@code from} is or will be stored. */
-    private static List<Long> left(LogDisk disk, List<Long> sequences, Lsn from) throws IOException {
+    private static List<Long> obsoleteSegments(LogDisk disk, List<Long> sequences, Lsn from) throws IOException {
         var run = new ArrayList<Long>();
         for (long sequence : sequences) {
             SegmentHeader header = header(disk, sequence);
@@ -53,15 +53,15 @@ final class CopiedLog {
             else if (run.isEmpty() || run.getLast() + 1 != sequence) continue; // Follows a gap: this segment and a missing predecessor were created during the copy.
             run.add(sequence);
         }
-        var left = new ArrayList<>(sequences);
-        left.removeAll(run);
-        return left.reversed();
+        var obsolete = new ArrayList<>(sequences);
+        obsolete.removeAll(run);
+        return obsolete.reversed();
     }
 
     private static @Nullable SegmentHeader header(LogDisk disk, long sequence) throws IOException {
         try (LogDisk.File file = disk.open(SegmentFiles.name(sequence))) {
-            SegmentHeader header = SegmentHeader.read(file);
-            return header != null && header.sequence() == sequence && header.capacity() == file.size() ? header : null;
+            SegmentHeader found = SegmentHeader.read(file);
+            return found != null && found.sequence() == sequence && found.capacity() == file.size() ? found : null;
         }
     }
 }

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 record DirectoryDisk(Path directory) implements LogDisk {
 
     /** Durably creates the directory if it does not exist. */
-    static DirectoryDisk at(Path given) throws IOException {
-        AtomicFile.makeDirectory(given);
-        return new DirectoryDisk(given.toAbsolutePath());
+    static DirectoryDisk at(Path path) throws IOException {
+        AtomicFile.makeDirectory(path);
+        return new DirectoryDisk(path.toAbsolutePath());
     }
 
     @Override
@@ -53,8 +53,8 @@ record DirectoryDisk(Path directory) implements LogDisk {
     }
 
     @Override
-    public void forceDirectory() throws IOException {
-        AtomicFile.forceDirectory(directory);
+    public void syncDirectory() throws IOException {
+        AtomicFile.syncDirectory(directory);
     }
 
     @Override
@@ -84,7 +84,7 @@ record DirectoryDisk(Path directory) implements LogDisk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             channel.force(false); // Uses fdatasync, which syncs a changed length but not the timestamps.
         }
 

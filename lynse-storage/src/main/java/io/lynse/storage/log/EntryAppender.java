@@ -1,21 +1,21 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.Lsn;
-import io.lynse.storage.log.Frame.EntryHead;
+import io.lynse.storage.log.Frame.EntryHeader;
 import java.nio.ByteBuffer;
 
 /** Appends one entry in parts. It must be closed. Closing it before the last byte discards the entry. Not thread-safe. */
 public final class EntryAppender implements AutoCloseable {
 
-    private final Appending log;
-    private final EntryHead entry;
+    private final AppendLock appendLock;
+    private final EntryHeader entry;
     private final int frameBytesMax;
     private long bytes;
     private int frames;
     private boolean ended;
 
-    EntryAppender(Appending log, EntryHead entry, int frameBytesMax) {
-        this.log = log;
+    EntryAppender(AppendLock appendLock, EntryHeader entry, int frameBytesMax) {
+        this.appendLock = appendLock;
         this.entry = entry;
         this.frameBytesMax = frameBytesMax;
     }
@@ -42,15 +42,15 @@ public final class EntryAppender implements AutoCloseable {
         if (bytes + part.remaining() > entry.payloadBytes()) {
             throw new IllegalArgumentException("payload exceeds its declared size of " + entry.payloadBytes() + " bytes");
         }
-        ByteBuffer left = part.duplicate();
+        ByteBuffer remaining = part.duplicate();
         do {
-            ByteBuffer frame = left.slice(left.position(), Math.min(frameBytesMax, left.remaining()));
-            left.position(left.position() + frame.remaining());
+            ByteBuffer frame = remaining.slice(remaining.position(), Math.min(frameBytesMax, remaining.remaining()));
+            remaining.position(remaining.position() + frame.remaining());
             bytes += frame.remaining();
             boolean last = bytes == entry.payloadBytes();
-            if (last || frame.hasRemaining()) log.put(entry, frames++, last, frame);
+            if (last || frame.hasRemaining()) appendLock.put(entry, frames++, last, frame);
             ended = last;
-        } while (left.hasRemaining());
+        } while (remaining.hasRemaining());
         return lsn();
     }
 
@@ -59,6 +59,6 @@ public final class EntryAppender implements AutoCloseable {
     public void close() {
         if (ended) return;
         ended = true;
-        log.giveUp(entry, frames);
+        appendLock.abort(entry, frames);
     }
 }

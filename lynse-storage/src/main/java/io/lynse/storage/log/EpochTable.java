@@ -18,17 +18,17 @@ final class EpochTable {
     }
 
     /** Removes the entries from {@code lsn} on. */
-    void cut(long lsn) {
-        long before = 0; // The last LSN of the previous epoch.
+    void truncate(long lsn) {
+        long previousEnd = 0; // The last LSN of the previous epoch.
         for (int i = 0; i < ends.size(); i++) {
             long last = ends.get(i).last().value();
             if (last >= lsn) {
                 Epoch epoch = ends.get(i).epoch();
                 ends.subList(i, ends.size()).clear();
-                if (before < lsn - 1) ends.add(new EpochEnd(epoch, new Lsn(lsn - 1)));
+                if (previousEnd < lsn - 1) ends.add(new EpochEnd(epoch, new Lsn(lsn - 1)));
                 return;
             }
-            before = last;
+            previousEnd = last;
         }
     }
 
@@ -38,7 +38,7 @@ final class EpochTable {
     }
 
     /** Resets the table to end at the given entry. If {@code last} is 0, the table is empty. */
-    void restart(long epoch, long last) {
+    void reset(long epoch, long last) {
         ends.clear();
         if (last > 0) add(epoch, last);
     }

@@ -72,8 +72,8 @@ final class FileTasks {
     }
 
     /** Runs all queued trims. Call on the log thread, without the lock. */
-    void carryOutTrims() throws IOException {
-        for (Task trim = pollTrim(); trim != null; trim = pollTrim()) carryOut(trim);
+    void runTrims() throws IOException {
+        for (Task trim = pollTrim(); trim != null; trim = pollTrim()) execute(trim);
     }
 
     private @Nullable Task pollTrim() {
@@ -86,7 +86,7 @@ final class FileTasks {
     }
 
     /** Runs a task. Call on the log thread, without the lock. */
-    void carryOut(Task task) throws IOException {
+    void execute(Task task) throws IOException {
         task.work.run();
         lock.lock();
         try {

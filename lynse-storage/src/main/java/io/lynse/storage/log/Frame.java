@@ -28,56 +28,56 @@ import org.jspecify.annotations.Nullable;
  * @param durable the durable LSN when the frame was created
  * @param payloadBytes the payload size of this frame, from 0 to 1 MiB
  */
-record Frame(EntryHead entry, int index, boolean last, long durable, int payloadBytes, int payloadCrc) {
+record Frame(EntryHeader entry, int index, boolean last, long durable, int payloadBytes, int payloadCrc) {
 
-    static final int HEAD_BYTES = 64;
+    static final int HEADER_BYTES = 64;
     static final int PAYLOAD_BYTES_MAX = 1 << 20;
-    static final int MARK = 0;
+    static final int MARKER_TYPE = 0;
 
     /** The header fields that all frames of an entry share. */
-    record EntryHead(long lsn, long epoch, int type, int version, long payloadBytes) {}
+    record EntryHeader(long lsn, long epoch, int type, int version, long payloadBytes) {}
 
-    boolean isMark() {
-        return entry.type() == MARK;
+    boolean isMarker() {
+        return entry.type() == MARKER_TYPE;
     }
 
     /** Returns the size of a frame, including its header and padding. */
-    static int spaceFor(int payloadBytes) {
-        return (HEAD_BYTES + payloadBytes + 7) & -8;
+    static int sizeFor(int payloadBytes) {
+        return (HEADER_BYTES + payloadBytes + 7) & -8;
     }
 
-    int space() {
-        return spaceFor(payloadBytes);
+    int size() {
+        return sizeFor(payloadBytes);
     }
 
     /** Writes the header at the given offset. The caller writes the payload after it. */
-    void write(ByteBuffer out, int at, long segmentId) {
-        out.putLong(at, segmentId)
-                .putLong(at + 8, entry.lsn())
-                .putLong(at + 16, entry.epoch())
-                .putLong(at + 24, durable)
-                .putLong(at + 32, entry.payloadBytes())
-                .putInt(at + 40, index)
-                .putInt(at + 44, entry.type())
-                .putShort(at + 48, (short) entry.version())
-                .putShort(at + 50, (short) (last ? 1 : 0))
-                .putInt(at + 52, payloadBytes)
-                .putInt(at + 56, payloadCrc)
-                .putInt(at + 60, crc(out, at, 60));
+    void write(ByteBuffer out, int offset, long segmentId) {
+        out.putLong(offset, segmentId)
+                .putLong(offset + 8, entry.lsn())
+                .putLong(offset + 16, entry.epoch())
+                .putLong(offset + 24, durable)
+                .putLong(offset + 32, entry.payloadBytes())
+                .putInt(offset + 40, index)
+                .putInt(offset + 44, entry.type())
+                .putShort(offset + 48, (short) entry.version())
+                .putShort(offset + 50, (short) (last ? 1 : 0))
+                .putInt(offset + 52, payloadBytes)
+                .putInt(offset + 56, payloadCrc)
+                .putInt(offset + 60, crc(out, offset, 60));
     }
 
-    /** Reads the header at the given offset, which must be followed by at least {@link #HEAD_BYTES} bytes. Returns null if there is no valid header. */
-    static @Nullable Frame read(ByteBuffer in, int at, long segmentId) {
-        if (in.getLong(at) != segmentId || in.getInt(at + 60) != crc(in, at, 60)) return null;
-        int payloadBytes = in.getInt(at + 52);
+    /** Reads the header at the given offset, which must be followed by at least {@link #HEADER_BYTES} bytes. Returns null if there is no valid header. */
+    static @Nullable Frame read(ByteBuffer in, int offset, long segmentId) {
+        if (in.getLong(offset) != segmentId || in.getInt(offset + 60) != crc(in, offset, 60)) return null;
+        int payloadBytes = in.getInt(offset + 52);
         if (payloadBytes < 0 || payloadBytes > PAYLOAD_BYTES_MAX) return null;
-        var entry = new EntryHead(
-                in.getLong(at + 8),
-                in.getLong(at + 16),
-                in.getInt(at + 44),
-                Short.toUnsignedInt(in.getShort(at + 48)),
-                in.getLong(at + 32));
-        return new Frame(entry, in.getInt(at + 40), in.get(at + 50) == 1, in.getLong(at + 24), payloadBytes, in.getInt(at + 56));
+        var entry = new EntryHeader(
+                in.getLong(offset + 8),
+                in.getLong(offset + 16),
+                in.getInt(offset + 44),
+                Short.toUnsignedInt(in.getShort(offset + 48)),
+                in.getLong(offset + 32));
+        return new Frame(entry, in.getInt(offset + 40), in.get(offset + 50) == 1, in.getLong(offset + 24), payloadBytes, in.getInt(offset + 56));
     }
 
     static int crc(ByteBuffer bytes, int from, int length) {

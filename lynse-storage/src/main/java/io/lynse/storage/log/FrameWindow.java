@@ -30,37 +30,37 @@ final class FrameWindow {
 
     /** Returns the frame at {@code offset} after verifying its payload, or null if there is no valid frame. {@link #payload} then returns its bytes. */
     @Nullable Frame frameAt(int offset) throws IOException {
-        Frame frame = headAt(offset);
-        if (frame == null || !ensure(offset, Frame.HEAD_BYTES + frame.payloadBytes())) return null;
-        return Frame.crc(bytes, offset - start + Frame.HEAD_BYTES, frame.payloadBytes()) == frame.payloadCrc() ? frame : null;
+        Frame frame = headerAt(offset);
+        if (frame == null || !load(offset, Frame.HEADER_BYTES + frame.payloadBytes())) return null;
+        return Frame.crc(bytes, offset - start + Frame.HEADER_BYTES, frame.payloadBytes()) == frame.payloadCrc() ? frame : null;
     }
 
     /** Returns the frame header at {@code offset}, or null if there is no valid header. */
-    @Nullable Frame headAt(int offset) throws IOException {
-        return ensure(offset, Frame.HEAD_BYTES) ? Frame.read(bytes, offset - start, segmentId) : null;
+    @Nullable Frame headerAt(int offset) throws IOException {
+        return load(offset, Frame.HEADER_BYTES) ? Frame.read(bytes, offset - start, segmentId) : null;
     }
 
     /** Returns the payload of the frame at {@code offset}. The buffer is valid until the window moves. */
     ByteBuffer payload(int offset, Frame frame) {
-        return bytes.slice(offset - start + Frame.HEAD_BYTES, frame.payloadBytes());
+        return bytes.slice(offset - start + Frame.HEADER_BYTES, frame.payloadBytes());
     }
 
     /** Loads {@code length} bytes starting at {@code offset}. Returns false if the segment ends first. */
-    private boolean ensure(int offset, int length) throws IOException {
-        int at = offset - start;
-        if (at >= 0 && at + length <= bytes.limit()) return true;
-        if (at >= 0 && at < bytes.limit()) bytes.position(at).compact().flip();
+    private boolean load(int offset, int length) throws IOException {
+        int position = offset - start;
+        if (position >= 0 && position + length <= bytes.limit()) return true;
+        if (position >= 0 && position < bytes.limit()) bytes.position(position).compact().flip();
         else bytes.limit(0);
         start = offset;
         if (length > bytes.capacity()) {
-            bytes = ByteBuffer.allocateDirect(Frame.spaceFor(Frame.PAYLOAD_BYTES_MAX)).order(ByteOrder.LITTLE_ENDIAN).put(bytes.position(0)).flip();
+            bytes = ByteBuffer.allocateDirect(Frame.sizeFor(Frame.PAYLOAD_BYTES_MAX)).order(ByteOrder.LITTLE_ENDIAN).put(bytes.position(0)).flip();
         }
         while (bytes.limit() < length) {
-            int had = bytes.limit();
-            bytes.limit(bytes.capacity()).position(had);
-            source.fill(offset + had, bytes);
+            int buffered = bytes.limit();
+            bytes.limit(bytes.capacity()).position(buffered);
+            source.fill(offset + buffered, bytes);
             bytes.flip();
-            if (bytes.limit() == had) return false;
+            if (bytes.limit() == buffered) return false;
         }
         return true;
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The directory that stores the log, as an interface so that tests can simulate power failures. File data may be lost until {@link File#force}. Creations, renames and deletions may be lost until {@link #forceDirectory}. */
+/** The directory that stores the log, as an interface so that tests can simulate power failures. File data may be lost until {@link File#sync}. Creations, renames and deletions may be lost until {@link #syncDirectory}. */
 interface LogDisk {
 
     /** Returns the names of all files, in any order. */
@@ -21,7 +21,7 @@ interface LogDisk {
 
     void delete(String name) throws IOException;
 
-    void forceDirectory() throws IOException;
+    void syncDirectory() throws IOException;
 
     /** Returns the file's path for use in messages. */
     String path(String name);
@@ -37,7 +37,7 @@ interface LogDisk {
         /** Writes all of the buffer. */
         void write(ByteBuffer from, long position) throws IOException;
 
-        void force() throws IOException;
+        void sync() throws IOException;
 
         @Override
         void close() throws IOException;

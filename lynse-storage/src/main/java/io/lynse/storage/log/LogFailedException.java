@@ -9,7 +9,7 @@ public final class LogFailedException extends RuntimeException {
     }
 
     /** Returns a new instance with the same cause, so that each caller gets its own stack trace. */
-    LogFailedException again() {
+    LogFailedException copyForCaller() {
         return new LogFailedException(Objects.requireNonNull(getCause()));
     }
 }

@@ -10,16 +10,16 @@ public final class LogPin implements AutoCloseable {
     private final Lsn from;
     private final String owner;
     private final String reason;
-    private final Runnable lapse;
-    private final long sinceNanos;
+    private final Runnable expire;
+    private final long createdNanos;
 
-    LogPin(Retention retention, Lsn from, String owner, String reason, Runnable lapse, long sinceNanos) {
+    LogPin(Retention retention, Lsn from, String owner, String reason, Runnable expire, long createdNanos) {
         this.retention = retention;
         this.from = from;
         this.owner = owner;
         this.reason = reason;
-        this.lapse = lapse;
-        this.sinceNanos = sinceNanos;
+        this.expire = expire;
+        this.createdNanos = createdNanos;
     }
 
     /** Returns the first retained entry. */
@@ -35,13 +35,13 @@ public final class LogPin implements AutoCloseable {
         return reason;
     }
 
-    Claim.Pin claim(long nowNanos) {
-        return new Claim.Pin(owner, reason, from, Duration.ofNanos(nowNanos - sinceNanos));
+    RetentionClaim.Pin claim(long nowNanos) {
+        return new RetentionClaim.Pin(owner, reason, from, Duration.ofNanos(nowNanos - createdNanos));
     }
 
     /** Expires the pin after letting its owner release whatever depends on it. */
-    void lapse() {
-        lapse.run();
+    void expire() {
+        expire.run();
         close();
     }
 

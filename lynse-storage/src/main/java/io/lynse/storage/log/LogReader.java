@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogReader implements AutoCloseable {
 
     /** Allocates the buffer for an entry's payload. */
-    public interface Room {
+    public interface Allocator {
         /** Returns an empty buffer of the given size. */
-        ByteBuffer of(int bytes);
+        ByteBuffer allocate(int bytes);
     }
 
     private final ReadableLog log;
@@ -27,11 +27,11 @@ public final class LogReader implements AutoCloseable {
 
     LogReader(ReadableLog log, long from) {
         this.log = log;
-        ReadableLog.Place place = log.place(from);
+        ReadableLog.Position position = log.locate(from);
         lsn = from;
-        generation = place.generation();
-        segment = place.segment();
-        offset = place.offset();
+        generation = position.generation();
+        segment = position.segment();
+        offset = position.offset();
         window = new FrameWindow(this::fill, segment.header.id(), null);
     }
 
@@ -39,7 +39,7 @@ public final class LogReader implements AutoCloseable {
      * Returns the next entry, or null at the current end of the log. A later call may return more entries.
      *
      * @throws LogTrimmedException if the entry has been trimmed
-     * @throws LogDamagedException if the entry is corrupt
+     * @throws LogCorruptedException if the entry is corrupt
      * @throws IllegalStateException if entries that were already read have been truncated, or if this entry was partially read
      * @throws UncheckedIOException on an I/O error
      */
@@ -50,52 +50,52 @@ public final class LogReader implements AutoCloseable {
     /**
      * Returns the next entry, using a custom allocator.
      *
-     * @param room allocates the payload of a multi-frame entry. Single-frame payloads are allocated on the heap.
+     * @param allocator allocates the payload of a multi-frame entry. Single-frame payloads are allocated on the heap.
      */
-    public @Nullable LogEntry next(Room room) {
+    public @Nullable LogEntry next(Allocator allocator) {
         if (index != 0) throw new IllegalStateException("cannot read a whole entry: the reader is at frame " + index + " of entry " + lsn);
-        if (!reachesBehind(lsn)) return null;
+        if (!hasCompleteEntry(lsn)) return null;
         ByteBuffer payload = null;
         Frame frame;
         do {
-            frame = standing();
+            frame = peekFrame();
             if (frame == null && payload == null) return null; // The entry was truncated concurrently.
             if (frame == null) throw truncated();
             // The size is trustworthy, because the header CRC is valid and the entry is known to be complete.
-            if (payload == null) payload = frame.last() ? ByteBuffer.allocate(frame.payloadBytes()) : room.of(Math.toIntExact(frame.entry().payloadBytes()));
-            take(frame, payload);
+            if (payload == null) payload = frame.last() ? ByteBuffer.allocate(frame.payloadBytes()) : allocator.allocate(Math.toIntExact(frame.entry().payloadBytes()));
+            consume(frame, payload);
         } while (!frame.last());
-        Frame.EntryHead entry = frame.entry();
+        Frame.EntryHeader entry = frame.entry();
         return new LogEntry(new Lsn(entry.lsn()), new Epoch(entry.epoch()), entry.type(), entry.version(), payload.flip());
     }
 
     /** Returns the next frame, or null at the current end of the log. Throws the same exceptions as {@link #next}. */
     public @Nullable LogFrame nextFrame() {
-        Frame frame = standing();
+        Frame frame = peekFrame();
         if (frame == null) return null;
         ByteBuffer payload = ByteBuffer.allocate(frame.payloadBytes());
-        take(frame, payload);
-        Frame.EntryHead entry = frame.entry();
+        consume(frame, payload);
+        Frame.EntryHeader entry = frame.entry();
         return new LogFrame(
                 new Lsn(entry.lsn()), new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payloadBytes(), frame.index(), frame.last(), payload.flip());
     }
 
     /** Loads the next frame into the window without consuming it. Returns null at the end of the log. */
-    private @Nullable Frame standing() {
+    private @Nullable Frame peekFrame() {
         try {
             return advance();
         } catch (IOException failure) {
             ReadableLog.Extent now = log.extent(segment);
-            if (now.generation() != generation) return standing(); // A truncation deleted the file.
+            if (now.generation() != generation) return peekFrame(); // A truncation deleted the file.
             if (now.dropped()) throw trimmed();
             throw new UncheckedIOException("cannot read the log: " + failure.getMessage(), failure);
         }
     }
 
     /** Copies the payload of the current frame and advances past it. */
-    private void take(Frame frame, ByteBuffer into) {
+    private void consume(Frame frame, ByteBuffer into) {
         into.put(window.payload(offset, frame));
-        offset += frame.space();
+        offset += frame.size();
         lsn = frame.last() ? frame.entry().lsn() + 1 : frame.entry().lsn();
         index = frame.last() ? 0 : frame.index() + 1;
     }
@@ -116,9 +116,9 @@ public final class LogReader implements AutoCloseable {
     }
 
     /** Returns the position at which the next entry starts. */
-    ReadableLog.Place position() throws IOException {
+    ReadableLog.Position position() throws IOException {
         advance();
-        return new ReadableLog.Place(segment, offset, generation);
+        return new ReadableLog.Position(segment, offset, generation);
     }
 
     /** Seeks to the next frame to read and returns it, or returns null at the end of the log. */
@@ -129,17 +129,17 @@ public final class LogReader implements AutoCloseable {
             else if (extent.dropped()) throw trimmed();
             else if (offset < extent.end()) {
                 Frame frame = window.frameAt(offset);
-                if (frame != null && precedes(frame)) offset += frame.space();
+                if (frame != null && shouldSkip(frame)) offset += frame.size();
                 else if (frame != null && frame.entry().lsn() == lsn && frame.index() == index) return frame;
-                else if (unchanged(extent)) throw new LogDamagedException(log.path(segment), offset, new Lsn(lsn), "unreadable frame");
-            } else if (extent.next() != null) enter(extent.next(), SegmentHeader.BYTES);
+                else if (unchanged(extent)) throw new LogCorruptedException(log.path(segment), offset, new Lsn(lsn), "unreadable frame");
+            } else if (extent.next() != null) moveTo(extent.next(), SegmentHeader.BYTES);
             else return null;
         }
     }
 
     /** Returns whether to skip a frame: either a marker, or a frame between the indexed position and the requested entry. */
-    private boolean precedes(Frame frame) {
-        return frame.isMark() || frame.entry().lsn() < lsn;
+    private boolean shouldSkip(Frame frame) {
+        return frame.isMarker() || frame.entry().lsn() < lsn;
     }
 
     /** Returns whether the segment was neither truncated nor trimmed during the read. Otherwise, the bytes may have changed concurrently. */
@@ -153,39 +153,39 @@ public final class LogReader implements AutoCloseable {
      *
      * @throws IllegalStateException if an entry that was already read has been truncated
      */
-    private boolean reachesBehind(long entry) {
+    private boolean hasCompleteEntry(long entry) {
         ReadableLog.Extent extent = log.extent(segment);
-        if (extent.generation() != generation && log.lowestCutSince(generation) < entry) throw truncated();
+        if (extent.generation() != generation && log.lowestTruncationSince(generation) < entry) throw truncated();
         return entry <= log.lastLsn();
     }
 
     /** Repositions the reader after a truncation. Entries already read must still exist, and buffered bytes are discarded. */
     private void relocate() throws IOException {
-        long cut = log.lowestCutSince(generation);
-        if (cut < lsn || (cut == lsn && index > 0)) throw truncated();
+        long truncatedAt = log.lowestTruncationSince(generation);
+        if (truncatedAt < lsn || (truncatedAt == lsn && index > 0)) throw truncated();
         if (index == 0) {
-            ReadableLog.Place place = log.place(lsn);
-            generation = place.generation();
-            enter(place.segment(), place.offset());
+            ReadableLog.Position position = log.locate(lsn);
+            generation = position.generation();
+            moveTo(position.segment(), position.offset());
         } else { // The current entry survived, and so did its segment.
             generation = log.extent(segment).generation();
             window = new FrameWindow(this::fill, segment.header.id(), window);
         }
     }
 
-    private void enter(Segment next, int at) throws IOException {
+    private void moveTo(Segment next, int newOffset) throws IOException {
         if (file != null) file.close();
         file = null;
         segment = next;
-        offset = at;
+        offset = newOffset;
         window = new FrameWindow(this::fill, next.header.id(), window);
     }
 
     private void fill(int from, ByteBuffer into) throws IOException {
-        int onFile = log.copyPending(segment, from, into);
-        if (onFile == 0) return;
+        int bytesInFile = log.copyPending(segment, from, into);
+        if (bytesInFile == 0) return;
         if (file == null) file = log.open(segment);
-        into.limit(into.position() + Math.min(into.remaining(), onFile));
+        into.limit(into.position() + Math.min(into.remaining(), bytesInFile));
         file.read(into, from);
     }
 

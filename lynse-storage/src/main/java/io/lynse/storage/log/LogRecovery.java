@@ -23,29 +23,29 @@ import org.slf4j.LoggerFactory;
 final class LogRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
-    private static final int AT_ONCE_BYTES = 1 << 20;
+    private static final int REWRITE_CHUNK_BYTES = 1 << 20;
 
     private final LogDisk disk;
     private final SegmentFiles files;
     private final List<Segment> segments = new ArrayList<>();
     private final EpochTable epochs = new EpochTable();
     private final Lsn needed;
-    private final long provable; // The last entry that must exist if a frame records it as durable.
+    private final long requiredUpTo; // The last entry that must exist if a frame records it as durable.
 
-    private long noted;
+    private long recordedDurable;
     private long lsn = 1; // The entry expected next, or in progress.
     private int index; // The index of its next frame.
     private long epoch;
-    private Frame.@Nullable EntryHead open; // The entry whose last frame has not been read yet.
+    private Frame.@Nullable EntryHeader openEntry; // The entry whose last frame has not been read yet.
     private long openBytes;
     private int startSegment = -1; // Where the open entry starts, or -1 if that segment was trimmed.
     private int startOffset;
 
-    private LogRecovery(LogDisk disk, SegmentFiles files, long provable, Lsn needed) {
+    private LogRecovery(LogDisk disk, SegmentFiles files, long requiredUpTo, Lsn needed) {
         this.needed = needed;
         this.disk = disk;
         this.files = files;
-        this.provable = provable;
+        this.requiredUpTo = requiredUpTo;
     }
 
     /** @param needed the first entry that must be intact. Earlier entries may be corrupt. */
@@ -53,165 +53,165 @@ final class LogRecovery {
         return new LogRecovery(disk, files, Long.MAX_VALUE, needed).recover();
     }
 
-    /** @param whole the last entry that the copy must contain. Later frames may be missing even if they were durable. */
-    static RecoveredLog ofCopy(LogDisk disk, SegmentFiles files, Lsn whole) throws IOException {
-        return new LogRecovery(disk, files, whole.value(), Lsn.NONE.next()).recover();
+    /** @param completeUpTo the last entry that the copy must contain. Later frames may be missing even if they were durable. */
+    static RecoveredLog ofCopy(LogDisk disk, SegmentFiles files, Lsn completeUpTo) throws IOException {
+        return new LogRecovery(disk, files, completeUpTo.value(), Lsn.NONE.next()).recover();
     }
 
     private RecoveredLog recover() throws IOException {
-        List<Long> sequences = CutIntent.finish(disk, files.recover());
-        disk.forceDirectory(); // After a process crash, a visible file name may not be durable yet.
-        for (long sequence : sequences) segments.add(opened(sequence));
+        List<Long> sequences = TruncationIntent.finish(disk, files.recover());
+        disk.syncDirectory(); // After a process crash, a visible file name may not be durable yet.
+        for (long sequence : sequences) segments.add(openSegment(sequence));
         if (segments.isEmpty()) return new RecoveredLog(segments, epochs, 0, 0);
         SegmentHeader first = segments.getFirst().header;
         lsn = first.firstLsn();
         index = first.firstIndex();
         epoch = first.epochBefore();
         if (epoch > 0) epochs.add(epoch, lsn - 1);
-        int end = readToTheEnd();
-        boolean more = noteMarksFrom(end);
-        if (lsn <= Math.min(noted, provable) || (index > 0 && startSegment < 0)) {
+        int end = readFrames();
+        boolean hasFramesAfterEnd = scanPastEnd(end);
+        if (lsn <= Math.min(recordedDurable, requiredUpTo) || (index > 0 && startSegment < 0)) {
             Segment segment = segments.get(end);
-            var damage = new LogDamagedException(
+            var corruption = new LogCorruptedException(
                     disk.path(segment.header.fileName()), segment.end(), new Lsn(lsn), "missing or invalid frame " + index + " of a durable entry");
-            if (end + 1 == segments.size() || segments.get(end + 1).header.firstWholeLsn() > needed.value()) throw damage;
-            LOG.atWarn().setCause(damage).addKeyValue("needed_from", needed).log("dropped corrupt log segments that are covered by a checkpoint");
-            return recoverBehind(end);
+            if (end + 1 == segments.size() || segments.get(end + 1).header.firstWholeLsn() > needed.value()) throw corruption;
+            LOG.atWarn().setCause(corruption).addKeyValue("needed_from", needed).log("dropped corrupt log segments that are covered by a checkpoint");
+            return recoverAfter(end);
         }
-        cut(end, more);
+        truncateTail(end, hasFramesAfterEnd);
         epochs.trim(first.firstWholeLsn());
-        if (provable < Long.MAX_VALUE) noted = 0; // The files of a copy may never have been fsynced.
-        forceUnmarked();
-        return new RecoveredLog(segments, epochs, lsn - 1, noted);
+        if (requiredUpTo < Long.MAX_VALUE) recordedDurable = 0; // The files of a copy may never have been fsynced.
+        syncUnconfirmedTail();
+        return new RecoveredLog(segments, epochs, lsn - 1, recordedDurable);
     }
 
     /** Drops the segments up to the corrupt one and recovers again. Deletes the oldest first, so that a crash leaves no gap. */
-    private RecoveredLog recoverBehind(int damaged) throws IOException {
-        for (Segment kept : segments.subList(damaged + 1, segments.size())) Objects.requireNonNull(kept.file).close();
-        for (Segment dropped : segments.subList(0, damaged + 1)) files.remove(dropped);
-        return new LogRecovery(disk, files, provable, needed).recover();
+    private RecoveredLog recoverAfter(int corruptSegment) throws IOException {
+        for (Segment kept : segments.subList(corruptSegment + 1, segments.size())) Objects.requireNonNull(kept.file).close();
+        for (Segment dropped : segments.subList(0, corruptSegment + 1)) files.remove(dropped);
+        return new LogRecovery(disk, files, requiredUpTo, needed).recover();
     }
 
-    private Segment opened(long sequence) throws IOException {
+    private Segment openSegment(long sequence) throws IOException {
         String name = SegmentFiles.name(sequence);
         Lsn unknown = Lsn.NONE;
         if (!segments.isEmpty() && segments.getLast().header.sequence() + 1 != sequence) {
             String missing = SegmentFiles.name(segments.getLast().header.sequence() + 1);
-            throw new LogDamagedException(disk.path(missing), 0, unknown, "the segment file is missing");
+            throw new LogCorruptedException(disk.path(missing), 0, unknown, "the segment file is missing");
         }
         LogDisk.File file = disk.open(name);
         SegmentHeader header = SegmentHeader.read(file);
         if (header == null || header.sequence() != sequence) {
             file.close();
-            throw new LogDamagedException(disk.path(name), 0, unknown, "unreadable segment header");
+            throw new LogCorruptedException(disk.path(name), 0, unknown, "unreadable segment header");
         }
         long size = file.size();
         if (size != header.capacity()) {
             file.close();
-            throw new LogDamagedException(disk.path(name), size, unknown, "truncated segment file (expected " + header.capacity() + " bytes)");
+            throw new LogCorruptedException(disk.path(name), size, unknown, "truncated segment file (expected " + header.capacity() + " bytes)");
         }
         var segment = new Segment(header);
         segment.file = file;
-        noted = Math.max(noted, header.durable());
+        recordedDurable = Math.max(recordedDurable, header.durable());
         return segment;
     }
 
     /** Reads frames until one is missing or invalid. Returns the index of the segment in which the log ends. That segment's end offset is the end of the log. */
-    private int readToTheEnd() throws IOException {
+    private int readFrames() throws IOException {
         FrameWindow window = null;
-        for (int place = 0; ; place++) {
-            Segment segment = segments.get(place);
+        for (int segmentIndex = 0; ; segmentIndex++) {
+            Segment segment = segments.get(segmentIndex);
             window = new FrameWindow(source(segment), segment.header.id(), window);
-            for (Frame frame = window.frameAt(segment.end()); frame != null && fits(frame); frame = window.frameAt(segment.end())) {
-                accept(frame, place, segment);
+            for (Frame frame = window.frameAt(segment.end()); frame != null && isExpected(frame); frame = window.frameAt(segment.end())) {
+                accept(frame, segmentIndex, segment);
             }
             segment.writtenUpTo(segment.end());
-            if (place + 1 == segments.size()) return place;
-            SegmentHeader next = segments.get(place + 1).header;
-            if (next.firstLsn() != lsn || next.firstIndex() != index) return place;
+            if (segmentIndex + 1 == segments.size()) return segmentIndex;
+            SegmentHeader next = segments.get(segmentIndex + 1).header;
+            if (next.firstLsn() != lsn || next.firstIndex() != index) return segmentIndex;
         }
     }
 
-    private boolean fits(Frame frame) {
-        Frame.EntryHead entry = frame.entry();
-        if (frame.isMark()) return open == null && index == 0 && entry.lsn() == lsn - 1;
+    private boolean isExpected(Frame frame) {
+        Frame.EntryHeader entry = frame.entry();
+        if (frame.isMarker()) return openEntry == null && index == 0 && entry.lsn() == lsn - 1;
         if (entry.lsn() != lsn || frame.index() != index || entry.epoch() < epoch) return false;
         if (index == 0) return frame.last() == (frame.payloadBytes() == entry.payloadBytes());
-        if (open == null) return true; // The rest of an entry whose start was trimmed.
-        return entry.equals(open) && frame.last() == (openBytes + frame.payloadBytes() == entry.payloadBytes());
+        if (openEntry == null) return true; // The rest of an entry whose start was trimmed.
+        return entry.equals(openEntry) && frame.last() == (openBytes + frame.payloadBytes() == entry.payloadBytes());
     }
 
-    private void accept(Frame frame, int place, Segment segment) {
-        noted = Math.max(noted, frame.durable());
+    private void accept(Frame frame, int segmentIndex, Segment segment) {
+        recordedDurable = Math.max(recordedDurable, frame.durable());
         int offset = segment.end();
         segment.add(frame);
-        if (frame.isMark()) return;
-        Frame.EntryHead entry = frame.entry();
+        if (frame.isMarker()) return;
+        Frame.EntryHeader entry = frame.entry();
         if (index == 0) {
-            startSegment = place;
+            startSegment = segmentIndex;
             startOffset = offset;
             openBytes = 0;
         }
         if (frame.last()) {
-            open = null;
+            openEntry = null;
             epoch = entry.epoch();
             epochs.add(epoch, lsn);
             lsn++;
             index = 0;
         } else {
-            if (index == 0) open = entry;
+            if (index == 0) openEntry = entry;
             openBytes += frame.payloadBytes();
             index++;
         }
     }
 
     /** Scans past the end of the log for frame headers and records their durable LSNs. Returns whether it found any. */
-    private boolean noteMarksFrom(int place) throws IOException {
+    private boolean scanPastEnd(int segmentIndex) throws IOException {
         boolean any = false;
-        for (int i = place; i < segments.size(); i++) {
+        for (int i = segmentIndex; i < segments.size(); i++) {
             Segment segment = segments.get(i);
             var window = new FrameWindow(source(segment), segment.header.id(), null);
-            for (int offset = segment.end(); offset + Frame.HEAD_BYTES <= segment.header.capacity(); offset += 8) {
-                Frame frame = window.headAt(offset);
+            for (int offset = segment.end(); offset + Frame.HEADER_BYTES <= segment.header.capacity(); offset += 8) {
+                Frame frame = window.headerAt(offset);
                 if (frame == null) continue;
                 any = true;
-                noted = Math.max(noted, frame.durable());
+                recordedDurable = Math.max(recordedDurable, frame.durable());
             }
         }
         return any;
     }
 
     /** Truncates the log at its end, or at the start of an incomplete last entry. */
-    private void cut(int end, boolean more) throws IOException {
-        int place = index > 0 ? startSegment : end;
-        Segment segment = segments.get(place);
+    private void truncateTail(int end, boolean hasFramesAfterEnd) throws IOException {
+        int segmentIndex = index > 0 ? startSegment : end;
+        Segment segment = segments.get(segmentIndex);
         int offset = index > 0 ? startOffset : segment.end();
-        for (int last = segments.size() - 1; last > place; last--) files.remove(segments.remove(last));
-        if (index > 0 || more) {
+        for (int last = segments.size() - 1; last > segmentIndex; last--) files.remove(segments.remove(last));
+        if (index > 0 || hasFramesAfterEnd) {
             SegmentFiles.zero(Objects.requireNonNull(segment.file), offset, segment.header.capacity());
         }
-        segment.cut(offset);
+        segment.truncate(offset);
         index = 0;
     }
 
     /** Fsyncs the truncation and the recovered entries, which may exist only in the page cache after a process crash. Data that is not recorded as durable is rewritten first. After a failed fsync, the kernel marks the pages clean, so another fsync would succeed without writing them. */
-    private void forceUnmarked() throws IOException {
+    private void syncUnconfirmedTail() throws IOException {
         for (int i = segments.size() - 1; i >= 0; i--) {
             Segment segment = segments.get(i);
             LogDisk.File file = Objects.requireNonNull(segment.file);
-            boolean reachesBack = segment.header.firstLsn() <= noted;
+            boolean containsDurableLsn = segment.header.firstLsn() <= recordedDurable;
             // The files of a copy were just written, so they need no rewrite.
-            if (provable == Long.MAX_VALUE) writeAgain(file, reachesBack ? segment.offsetBefore(noted) : 0, segment.end());
-            file.force();
-            if (reachesBack) return;
+            if (requiredUpTo == Long.MAX_VALUE) rewrite(file, containsDurableLsn ? segment.offsetBefore(recordedDurable) : 0, segment.end());
+            file.sync();
+            if (containsDurableLsn) return;
         }
     }
 
-    private static void writeAgain(LogDisk.File file, int from, int to) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocateDirect(Math.min(AT_ONCE_BYTES, to - from));
-        for (int at = from; at < to; at += bytes.capacity()) {
-            file.read(bytes.clear().limit(Math.min(bytes.capacity(), to - at)), at);
-            file.write(bytes.flip(), at);
+    private static void rewrite(LogDisk.File file, int from, int to) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocateDirect(Math.min(REWRITE_CHUNK_BYTES, to - from));
+        for (int position = from; position < to; position += bytes.capacity()) {
+            file.read(bytes.clear().limit(Math.min(bytes.capacity(), to - position)), position);
+            file.write(bytes.flip(), position);
         }
     }
 

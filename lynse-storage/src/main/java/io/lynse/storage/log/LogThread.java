@@ -20,35 +20,35 @@ final class LogThread {
     private static final long IDLE = Long.MIN_VALUE;
 
     private final LogSettings settings;
-    private final LogImage image;
+    private final LogState state;
     private final ReentrantLock lock;
-    private final Condition turn;
+    private final Condition appendLockReleased;
     private final Condition space;
     private final Condition work;
     private final SyncQueue syncs = new SyncQueue();
     private final FileTasks tasks;
-    private final GroupWriter writer;
+    private final GroupCommitWriter writer;
     private final Thread thread = Thread.ofPlatform().daemon().name("lynse-log").unstarted(this::run);
     private final List<DurabilityListener> listeners = new CopyOnWriteArrayList<>();
 
-    private boolean spaceWanted;
-    private boolean forceWanted;
-    private boolean turnTaken;
+    private boolean bufferSpaceRequested;
+    private boolean syncRequested;
+    private boolean appendLockHeld;
     private boolean closing;
-    private long marked; // The highest durable LSN that is itself durably recorded.
-    private volatile long atDiskSince = IDLE; // From System.nanoTime. Readable without the lock.
+    private long durableOnDisk; // The highest durable LSN that is itself durably recorded.
+    private volatile long ioStartNanos = IDLE; // From System.nanoTime. Readable without the lock.
     private @Nullable LogFailedException failure;
 
-    LogThread(LogSettings settings, SegmentFiles files, LogImage image, ReentrantLock lock, Condition turn, Condition space) {
+    LogThread(LogSettings settings, SegmentFiles files, LogState state, ReentrantLock lock, Condition appendLockReleased, Condition space) {
         this.settings = settings;
-        this.image = image;
+        this.state = state;
         this.lock = lock;
-        this.turn = turn;
+        this.appendLockReleased = appendLockReleased;
         this.space = space;
         work = lock.newCondition();
         tasks = new FileTasks(lock);
-        writer = new GroupWriter(files, tasks, lock, work);
-        marked = image.noted();
+        writer = new GroupCommitWriter(files, tasks, lock, work);
+        durableOnDisk = state.recordedDurable();
     }
 
     void start() {
@@ -60,7 +60,7 @@ final class LogThread {
      * @throws IllegalStateException if {@link #close} has been called
      */
     void checkRunning() {
-        if (failure != null) throw failure.again();
+        if (failure != null) throw failure.copyForCaller();
         if (closing) throw new IllegalStateException("the log is closed");
     }
 
@@ -68,32 +68,32 @@ final class LogThread {
         return failure == null && !closing;
     }
 
-    void appended() {
-        if (muchIsPending()) work.signal();
+    void onAppend() {
+        if (isBufferHalfFull()) work.signal();
     }
 
-    void wantSpace() {
-        spaceWanted = true;
+    void requestBufferSpace() {
+        bufferSpaceRequested = true;
         work.signal();
     }
 
     /** Records whether the append lock is held. No marker can be written in the middle of an entry. */
-    void turnTaken(boolean taken) {
-        turnTaken = taken;
+    void appendLockHeld(boolean taken) {
+        appendLockHeld = taken;
     }
 
-    void listen(DurabilityListener listener) {
+    void addListener(DurabilityListener listener) {
         listeners.add(listener);
     }
 
-    void requestForce() {
-        forceWanted = true;
+    void requestSync() {
+        syncRequested = true;
         work.signal();
     }
 
     /** Returns a future that completes when the entry is durable. A log failure is reported through the future, not thrown, because the entry is already appended and may be on disk. */
     CompletableFuture<Lsn> sync(long lsn) {
-        if (failure != null) return CompletableFuture.failedFuture(failure.again());
+        if (failure != null) return CompletableFuture.failedFuture(failure.copyForCaller());
         checkRunning();
         work.signal();
         return syncs.add(lsn);
@@ -102,11 +102,11 @@ final class LogThread {
     /**
      * Handles the removal of the entries from {@code lsn} on, along with the frames that recorded the durable LSN.
      *
-     * @param markedMax the highest durable LSN that can still be recorded on disk
+     * @param durableOnDiskMax the highest durable LSN that can still be recorded on disk
      * @return the waiters for the removed entries
      */
-    List<Waiter> forget(long lsn, long markedMax) {
-        marked = Math.min(marked, markedMax);
+    List<Waiter> onTruncate(long lsn, long durableOnDiskMax) {
+        durableOnDisk = Math.min(durableOnDisk, durableOnDiskMax);
         return syncs.takeFrom(lsn);
     }
 
@@ -131,19 +131,19 @@ final class LogThread {
     private void waitFor(FileTasks.Task task) {
         work.signal();
         while (!task.isDone()) {
-            if (failure != null) throw failure.again();
+            if (failure != null) throw failure.copyForCaller();
             tasks.await();
         }
     }
 
     /** Makes a full disk fail the log like any other I/O error from now on. */
-    void waitForRoomNoLonger() {
-        writer.waitForRoomNoLonger();
+    void stopWaitingForDiskSpace() {
+        writer.stopWaitingForDiskSpace();
     }
 
     /** Returns how long the current disk operation has been running, including any wait for free space, or zero if there is none. Needs no lock. */
-    Duration diskSilence() {
-        long since = atDiskSince;
+    Duration currentIoDuration() {
+        long since = ioStartNanos;
         return since == IDLE ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
     }
 
@@ -157,10 +157,10 @@ final class LogThread {
         lock.lock();
         try {
             closing = true;
-            writer.waitForRoomNoLonger();
+            writer.stopWaitingForDiskSpace();
             work.signal();
             space.signalAll();
-            turn.signalAll();
+            appendLockReleased.signalAll();
         } finally {
             lock.unlock();
         }
@@ -168,7 +168,7 @@ final class LogThread {
         while (thread.isAlive() && !thread.equals(Thread.currentThread())) {
             try {
                 thread.join();
-            } catch (InterruptedException again) {
+            } catch (InterruptedException interruption) {
                 interrupted = true;
             }
         }
@@ -178,14 +178,14 @@ final class LogThread {
     private void run() {
         try {
             while (awaitWork()) {
-                group(false);
+                commitGroup(false);
             }
-            group(true);
-            if (!turnTakenNow()) flushWithMark();
+            commitGroup(true);
+            if (!isAppendLockHeld()) flushWithMarker();
         } catch (Throwable cause) { // Catch everything, or waiters would never be notified.
             fail(cause);
         } finally {
-            end();
+            closeFiles();
         }
     }
 
@@ -193,23 +193,23 @@ final class LogThread {
     private boolean awaitWork() {
         lock.lock();
         try {
-            long idleNanos = settings.markAfter().toNanos();
+            long idleNanos = settings.markerDelay().toNanos();
             while (true) {
-                if (!tasks.isEmpty() || !syncs.isEmpty() || forceWanted || spaceWanted || muchIsPending()) return true;
+                if (!tasks.isEmpty() || !syncs.isEmpty() || syncRequested || bufferSpaceRequested || isBufferHalfFull()) return true;
                 if (closing) return false;
-                if (image.durable() <= marked) {
+                if (state.durable() <= durableOnDisk) {
                     work.awaitUninterruptibly();
                 } else if (idleNanos > 0) {
                     idleNanos = work.awaitNanos(idleNanos);
-                } else if (turnTaken) {
-                    idleNanos = settings.markAfter().toNanos() + 1; // A marker cannot be written inside an entry, so check again later.
+                } else if (appendLockHeld) {
+                    idleNanos = settings.markerDelay().toNanos() + 1; // A marker cannot be written inside an entry, so check again later.
                 } else {
-                    image.putMark();
-                    forceWanted = true;
+                    state.putMarker();
+                    syncRequested = true;
                     return true;
                 }
             }
-        } catch (InterruptedException stray) {
+        } catch (InterruptedException interruption) {
             return true; // This thread is never interrupted deliberately, and an empty group is harmless.
         } finally {
             lock.unlock();
@@ -221,86 +221,86 @@ final class LogThread {
     }
 
     /** Runs and times one disk operation. Each is timed separately, so that a slow but working disk does not appear stuck. */
-    private void atDisk(Step step) throws IOException {
-        atDiskSince = System.nanoTime();
+    private void timeIo(Step step) throws IOException {
+        ioStartNanos = System.nanoTime();
         try {
             step.run();
         } finally {
-            atDiskSince = IDLE;
+            ioStartNanos = IDLE;
         }
     }
 
     /** Runs one group commit: runs the trims, writes the pending frames, fsyncs if requested, and then runs one queued file task. */
-    private void group(boolean always) throws IOException {
-        atDisk(tasks::carryOutTrims);
+    private void commitGroup(boolean alwaysSync) throws IOException {
+        timeIo(tasks::runTrims);
         List<PendingFrames.Run> runs;
         FileTasks.Task task;
         long target;
-        long noted;
-        boolean force;
+        long recordedDurable;
+        boolean needsSync;
         lock.lock();
         try {
-            force = always || forceWanted || !syncs.isEmpty();
-            forceWanted = false;
-            spaceWanted = false;
-            runs = image.pending.take();
+            needsSync = alwaysSync || syncRequested || !syncs.isEmpty();
+            syncRequested = false;
+            bufferSpaceRequested = false;
+            runs = state.pending.take();
             task = tasks.poll(); // Poll together with the frames, so that all frames the task depends on are written first.
-            target = image.lastLsn();
-            noted = image.noted();
+            target = state.lastLsn();
+            recordedDurable = state.recordedDurable();
         } finally {
             lock.unlock();
         }
-        atDisk(() -> writer.write(runs));
+        timeIo(() -> writer.write(runs));
         lock.lock();
         try {
-            image.pending.written();
+            state.pending.markWritten();
             space.signalAll();
         } finally {
             lock.unlock();
         }
-        if (force) force(target, noted);
-        if (task != null) atDisk(() -> tasks.carryOut(task));
+        if (needsSync) syncAndNotify(target, recordedDurable);
+        if (task != null) timeIo(() -> tasks.execute(task));
     }
 
-    private void force(long target, long noted) throws IOException {
-        atDisk(writer::force);
-        List<Waiter> reached;
+    private void syncAndNotify(long target, long recordedDurable) throws IOException {
+        timeIo(writer::sync);
+        List<Waiter> satisfied;
         long durable;
         lock.lock();
         try {
-            image.durableUpTo(target);
-            durable = image.durable();
-            marked = Math.max(marked, noted);
-            reached = syncs.takeUpTo(durable);
+            state.advanceDurable(target);
+            durable = state.durable();
+            durableOnDisk = Math.max(durableOnDisk, recordedDurable);
+            satisfied = syncs.takeUpTo(durable);
         } finally {
             lock.unlock();
         }
         var lsn = new Lsn(durable);
-        for (Waiter waiter : reached) waiter.future().complete(lsn);
+        for (Waiter waiter : satisfied) waiter.future().complete(lsn);
         for (DurabilityListener listener : listeners) listener.durable(lsn);
     }
 
     /** Makes all entries durable and records that in a marker. Call on the log thread while no entry is in progress. */
-    void flushWithMark() throws IOException {
-        group(true);
+    void flushWithMarker() throws IOException {
+        commitGroup(true);
         lock.lock();
         try {
-            if (image.durable() <= marked) return;
-            image.putMark();
+            if (state.durable() <= durableOnDisk) return;
+            state.putMarker();
         } finally {
             lock.unlock();
         }
-        group(true);
+        commitGroup(true);
     }
 
-    private boolean muchIsPending() {
-        return image.pending.bytes() > settings.pendingBytesMax() / 2;
+    private boolean isBufferHalfFull() {
+        return state.pending.bytes() > settings.pendingBytesMax() / 2;
     }
 
-    private boolean turnTakenNow() {
+    private boolean isAppendLockHeld() {
         lock.lock();
         try {
-            return turnTaken;
+            return appendLockHeld;
         } finally {
             lock.unlock();
         }
@@ -309,26 +309,26 @@ final class LogThread {
     private void fail(Throwable cause) {
         LOG.atError().setCause(cause).log("write-ahead log failed and rejects further entries");
         List<Waiter> waiting;
-        var told = new LogFailedException(cause);
+        var logFailure = new LogFailedException(cause);
         lock.lock();
         try {
-            failure = told;
+            failure = logFailure;
             waiting = syncs.takeUpTo(Long.MAX_VALUE);
             space.signalAll();
-            turn.signalAll();
+            appendLockReleased.signalAll();
             tasks.signalAll();
         } finally {
             lock.unlock();
         }
-        for (Waiter waiter : waiting) waiter.future().completeExceptionally(told);
-        for (DurabilityListener listener : listeners) listener.failed(told);
+        for (Waiter waiter : waiting) waiter.future().completeExceptionally(logFailure);
+        for (DurabilityListener listener : listeners) listener.failed(logFailure);
     }
 
-    private void end() {
+    private void closeFiles() {
         List<Segment> open;
         lock.lock();
         try {
-            open = image.segments();
+            open = state.segments();
         } finally {
             lock.unlock();
         }

@@ -7,8 +7,8 @@ public final class LogTrimmedException extends RuntimeException {
 
     private final Lsn first;
 
-    LogTrimmedException(Lsn wanted, Lsn first) {
-        super("entry " + wanted + " has been trimmed; the log starts at " + first);
+    LogTrimmedException(Lsn requested, Lsn first) {
+        super("entry " + requested + " has been trimmed; the log starts at " + first);
         this.first = first;
     }
 

@@ -41,7 +41,7 @@ final class PendingFrames {
 
     /** Pools enough buffers for the pending limit. Direct buffers should not be left to the garbage collector, which does not see their size. */
     PendingFrames(LogSettings settings) {
-        runBytes = Frame.spaceFor(settings.frameBytesMax());
+        runBytes = Frame.sizeFor(settings.frameBytesMax());
         freeMax = settings.pendingBytesMax() / runBytes + 1;
     }
 
@@ -55,25 +55,25 @@ final class PendingFrames {
     }
 
     /** Appends a frame to the segment. Copies the payload without changing its position. */
-    void add(Segment segment, Frame.EntryHead entry, int index, boolean last, long durable, ByteBuffer payload) {
+    void add(Segment segment, Frame.EntryHeader entry, int index, boolean last, long durable, ByteBuffer payload) {
         int payloadBytes = payload.remaining();
-        int space = Frame.spaceFor(payloadBytes);
-        Run run = runFor(segment, space);
+        int frameBytes = Frame.sizeFor(payloadBytes);
+        Run run = runFor(segment, frameBytes);
         ByteBuffer out = run.bytes;
-        int at = out.position();
-        out.put(at + Frame.HEAD_BYTES, payload, payload.position(), payloadBytes);
-        var frame = new Frame(entry, index, last, durable, payloadBytes, Frame.crc(out, at + Frame.HEAD_BYTES, payloadBytes));
-        frame.write(out, at, segment.header.id());
-        for (int pad = at + Frame.HEAD_BYTES + payloadBytes; pad < at + space; pad++) out.put(pad, (byte) 0); // Clear the padding, because buffers are reused.
-        out.position(at + space);
+        int start = out.position();
+        out.put(start + Frame.HEADER_BYTES, payload, payload.position(), payloadBytes);
+        var frame = new Frame(entry, index, last, durable, payloadBytes, Frame.crc(out, start + Frame.HEADER_BYTES, payloadBytes));
+        frame.write(out, start, segment.header.id());
+        for (int pad = start + Frame.HEADER_BYTES + payloadBytes; pad < start + frameBytes; pad++) out.put(pad, (byte) 0); // Clear the padding, because buffers are reused.
+        out.position(start + frameBytes);
         segment.add(frame);
-        bytes += space;
+        bytes += frameBytes;
     }
 
-    private Run runFor(Segment segment, int space) {
+    private Run runFor(Segment segment, int frameBytes) {
         if (!waiting.isEmpty()) {
             Run tail = waiting.getLast();
-            if (tail.segment == segment && tail.bytes.remaining() >= space) return tail;
+            if (tail.segment == segment && tail.bytes.remaining() >= frameBytes) return tail;
         }
         ByteBuffer buffer = free.isEmpty() ? ByteBuffer.allocateDirect(runBytes) : free.pop();
         var run = new Run(segment, segment.end(), buffer.clear().order(ByteOrder.LITTLE_ENDIAN));
@@ -81,7 +81,7 @@ final class PendingFrames {
         return run;
     }
 
-    /** Hands all queued runs to the log thread, which must call {@link #written} before it takes more. */
+    /** Hands all queued runs to the log thread, which must call {@link #markWritten} before it takes more. */
     List<Run> take() {
         taken = waiting;
         waiting = new ArrayList<>();
@@ -89,7 +89,7 @@ final class PendingFrames {
     }
 
     /** Records that the taken runs have been written. */
-    void written() {
+    void markWritten() {
         for (Run run : taken) {
             bytes -= run.bytes.position();
             run.segment.writtenUpTo(run.end());

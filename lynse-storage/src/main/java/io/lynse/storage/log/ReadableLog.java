@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 final class ReadableLog {
 
     private final LogDisk disk;
-    private final LogImage image;
+    private final LogState state;
     private final ReentrantLock lock;
 
-    ReadableLog(LogDisk disk, LogImage image, ReentrantLock lock) {
+    ReadableLog(LogDisk disk, LogState state, ReentrantLock lock) {
         this.disk = disk;
-        this.image = image;
+        this.state = state;
         this.lock = lock;
     }
 
     /** A frame boundary at or before the requested frame. */
-    record Place(Segment segment, int offset, int generation) {}
+    record Position(Segment segment, int offset, int generation) {}
 
     /** A snapshot of a segment's state. */
     record Extent(int end, @Nullable Segment next, boolean dropped, int generation) {}
@@ -29,7 +29,7 @@ final class ReadableLog {
     long firstLsn() {
         lock.lock();
         try {
-            return image.firstLsn();
+            return state.firstLsn();
         } finally {
             lock.unlock();
         }
@@ -38,20 +38,20 @@ final class ReadableLog {
     long lastLsn() {
         lock.lock();
         try {
-            return image.lastLsn();
+            return state.lastLsn();
         } finally {
             lock.unlock();
         }
     }
 
     /** @throws LogTrimmedException if the entry has been trimmed */
-    Place place(long lsn) {
+    Position locate(long lsn) {
         lock.lock();
         try {
-            if (lsn > image.lastLsn() + 1) throw new IllegalStateException("entry " + lsn + " is not in the log, which ends at " + image.lastLsn());
-            if (lsn < image.firstLsn()) throw new LogTrimmedException(new Lsn(lsn), new Lsn(image.firstLsn()));
-            Segment segment = image.segmentOf(lsn);
-            return new Place(segment, segment.offsetBefore(lsn), image.generation());
+            if (lsn > state.lastLsn() + 1) throw new IllegalStateException("entry " + lsn + " is not in the log, which ends at " + state.lastLsn());
+            if (lsn < state.firstLsn()) throw new LogTrimmedException(new Lsn(lsn), new Lsn(state.firstLsn()));
+            Segment segment = state.segmentOf(lsn);
+            return new Position(segment, segment.offsetBefore(lsn), state.generation());
         } finally {
             lock.unlock();
         }
@@ -60,17 +60,17 @@ final class ReadableLog {
     Extent extent(Segment segment) {
         lock.lock();
         try {
-            return new Extent(segment.end(), segment.dropped() ? null : image.after(segment), segment.dropped(), image.generation());
+            return new Extent(segment.end(), segment.dropped() ? null : state.after(segment), segment.dropped(), state.generation());
         } finally {
             lock.unlock();
         }
     }
 
     /** Returns the lowest LSN at which the log has been truncated since the given generation. */
-    long lowestCutSince(int generation) {
+    long lowestTruncationSince(int generation) {
         lock.lock();
         try {
-            return image.lowestCutSince(generation);
+            return state.lowestTruncationSince(generation);
         } finally {
             lock.unlock();
         }
@@ -80,23 +80,23 @@ final class ReadableLog {
     int copyPending(Segment segment, int offset, ByteBuffer into) {
         lock.lock();
         try {
-            int onFile = segment.written() - offset;
-            if (onFile <= 0 && offset < segment.end()) image.pending.copy(segment, offset, into);
-            return Math.max(0, onFile);
+            int bytesInFile = segment.written() - offset;
+            if (bytesInFile <= 0 && offset < segment.end()) state.pending.copy(segment, offset, into);
+            return Math.max(0, bytesInFile);
         } finally {
             lock.unlock();
         }
     }
 
     /**
-     * See {@link LogImage#parts}.
+     * See {@link LogState#segmentPrefixes}.
      *
-     * @param behind the position at which the entry after {@code upTo} starts
+     * @param end the position at which the entry after {@code upTo} starts
      */
-    List<LogPart> parts(long from, long upTo, Place behind) {
+    List<SegmentPrefix> segmentPrefixes(long from, long upTo, Position end) {
         lock.lock();
         try {
-            return image.parts(from, upTo, behind.segment(), behind.offset());
+            return state.segmentPrefixes(from, upTo, end.segment(), end.offset());
         } finally {
             lock.unlock();
         }

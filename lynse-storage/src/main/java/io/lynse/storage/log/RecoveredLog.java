@@ -7,6 +7,6 @@ import java.util.List;
  *
  * @param segments a mutable list of the segments in order, with open files. It is empty for a new log.
  * @param lastLsn the last entry, or 0 for a new log
- * @param noted the highest durable LSN recorded in the files
+ * @param recordedDurable the highest durable LSN recorded in the files
  */
-record RecoveredLog(List<Segment> segments, EpochTable epochs, long lastLsn, long noted) {}
+record RecoveredLog(List<Segment> segments, EpochTable epochs, long lastLsn, long recordedDurable) {}

@@ -2,7 +2,7 @@ package io.lynse.storage.log;
 
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
-import io.lynse.storage.log.Kept.Hold;
+import io.lynse.storage.log.RetainedRange.Hold;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,21 +18,21 @@ public final class Retention {
 
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
 
-    private final LogImage image;
+    private final LogState state;
     private final LogThread thread;
-    private final LogEnds ends;
+    private final LogTruncator truncator;
     private final ReentrantLock lock;
     private final Map<NodeId, Lsn> followers = new HashMap<>(); // The last entry that each follower has acknowledged.
-    private final Set<NodeId> leftBehind = new HashSet<>();
+    private final Set<NodeId> laggingFollowers = new HashSet<>();
     private final Set<LogPin> pins = new HashSet<>();
     private Lsn needed = Lsn.NONE.next(); // The first entry that recovery needs.
     private Lsn usable = Lsn.NONE.next(); // Earlier entries are unreadable.
     private RetentionLimits limits = RetentionLimits.DEFAULT;
 
-    Retention(LogImage image, LogThread thread, LogEnds ends, ReentrantLock lock) {
-        this.image = image;
+    Retention(LogState state, LogThread thread, LogTruncator truncator, ReentrantLock lock) {
+        this.state = state;
         this.thread = thread;
-        this.ends = ends;
+        this.truncator = truncator;
         this.lock = lock;
     }
 
@@ -40,7 +40,7 @@ public final class Retention {
     public void register(NodeId member) {
         lock.lock();
         try {
-            followers.putIfAbsent(member, new Lsn(Math.max(image.firstLsn(), usable.value()) - 1));
+            followers.putIfAbsent(member, new Lsn(Math.max(state.firstLsn(), usable.value()) - 1));
         } finally {
             lock.unlock();
         }
@@ -51,7 +51,7 @@ public final class Retention {
      *
      * @param upTo the acknowledged LSN. It can decrease if the follower truncated its log.
      */
-    public void confirmed(NodeId member, Lsn upTo) {
+    public void acknowledge(NodeId member, Lsn upTo) {
         lock.lock();
         try {
             followers.computeIfPresent(member, (same, before) -> upTo); // A late acknowledgement must not re-register a removed follower.
@@ -61,11 +61,11 @@ public final class Retention {
     }
 
     /** Stops retaining the log for a follower. */
-    public void forget(NodeId member) {
+    public void unregister(NodeId member) {
         lock.lock();
         try {
             followers.remove(member);
-            leftBehind.remove(member);
+            laggingFollowers.remove(member);
         } finally {
             lock.unlock();
         }
@@ -76,14 +76,14 @@ public final class Retention {
      *
      * @param owner a human-readable name of the pin's holder
      * @param reason a human-readable purpose
-     * @param lapse releases whatever depends on the pin and closes it. The trimming thread runs it before deleting any entry.
+     * @param onExpiry releases whatever depends on the pin and closes it. The trimming thread runs it before deleting any entry.
      * @throws LogTrimmedException if the entry has already been trimmed
      */
-    public LogPin pin(Lsn from, String owner, String reason, Runnable lapse) {
+    public LogPin pin(Lsn from, String owner, String reason, Runnable onExpiry) {
         lock.lock();
         try {
-            if (from.value() < image.firstLsn()) throw new LogTrimmedException(from, new Lsn(image.firstLsn()));
-            var pin = new LogPin(this, from, owner, reason, lapse, System.nanoTime());
+            if (from.value() < state.firstLsn()) throw new LogTrimmedException(from, new Lsn(state.firstLsn()));
+            var pin = new LogPin(this, from, owner, reason, onExpiry, System.nanoTime());
             pins.add(pin);
             return pin;
         } finally {
@@ -92,7 +92,7 @@ public final class Retention {
     }
 
     /** Sets the first entry that recovery needs, without trimming the log. */
-    public void needs(Lsn checkpoint) {
+    public void setRequiredFrom(Lsn checkpoint) {
         lock.lock();
         try {
             needed = checkpoint;
@@ -106,12 +106,12 @@ public final class Retention {
      *
      * @return false if recovery needs the entry or another one in the same segments
      */
-    public boolean passOver(Lsn damaged) {
+    public boolean skipCorruptEntry(Lsn corruptLsn) {
         lock.lock();
         try {
-            Lsn behind = image.firstBehind(damaged.value());
-            if (behind == null || behind.compareTo(needed) > 0) return false;
-            if (behind.compareTo(usable) > 0) usable = behind;
+            Lsn nextIntact = state.firstLsnInLaterSegment(corruptLsn.value());
+            if (nextIntact == null || nextIntact.compareTo(needed) > 0) return false;
+            if (nextIntact.compareTo(usable) > 0) usable = nextIntact;
             return true;
         } finally {
             lock.unlock();
@@ -122,7 +122,7 @@ public final class Retention {
     public Lsn firstUsable() {
         lock.lock();
         try {
-            return new Lsn(Math.max(image.firstLsn(), usable.value()));
+            return new Lsn(Math.max(state.firstLsn(), usable.value()));
         } finally {
             lock.unlock();
         }
@@ -143,32 +143,32 @@ public final class Retention {
      * @param checkpoint the first entry that the last checkpoint does not cover
      * @throws RuntimeException if an expired pin cannot be released. Nothing is deleted in that case.
      */
-    public void trimTo(Lsn checkpoint, RetentionLimits within) {
-        Kept kept;
+    public void trimTo(Lsn checkpoint, RetentionLimits newLimits) {
+        RetainedRange retained;
         List<LogPin> expired;
         lock.lock();
         try {
             thread.checkRunning();
             needed = checkpoint;
-            limits = within;
+            limits = newLimits;
             long now = System.nanoTime();
-            kept = decide(now);
-            expired = pins.stream().filter(pin -> kept.lapsed().stream().anyMatch(hold -> hold.claim().equals(pin.claim(now)))).toList();
-            tellLeftBehind(kept);
+            retained = decide(now);
+            expired = pins.stream().filter(pin -> retained.expired().stream().anyMatch(hold -> hold.claim().equals(pin.claim(now)))).toList();
+            logLaggingFollowers(retained);
         } finally {
             lock.unlock();
         }
-        for (LogPin pin : expired) lapse(pin);
+        for (LogPin pin : expired) expire(pin);
         lock.lock();
         try {
-            thread.trim(() -> ends.trim(() -> firstKept(kept)));
+            thread.trim(() -> truncator.trim(() -> firstRetained(retained)));
         } finally {
             lock.unlock();
         }
     }
 
     /** Expires all pins to free disk space. The next trim deletes their entries. */
-    public void lapsePins() {
+    public void expirePins() {
         List<LogPin> all;
         lock.lock();
         try {
@@ -176,11 +176,11 @@ public final class Retention {
         } finally {
             lock.unlock();
         }
-        all.forEach(this::lapse);
+        all.forEach(this::expire);
     }
 
     /** Returns the retained range and its claims, based on the checkpoint and limits of the last trim. */
-    public Kept kept() {
+    public RetainedRange retained() {
         lock.lock();
         try {
             return decide(System.nanoTime());
@@ -189,34 +189,34 @@ public final class Retention {
         }
     }
 
-    private Kept decide(long now) {
-        var claims = new ArrayList<Claim>();
-        followers.forEach((member, confirmed) -> {
-            if (confirmed.next().compareTo(usable) >= 0) claims.add(new Claim.Follower(member, confirmed.next()));
+    private RetainedRange decide(long now) {
+        var claims = new ArrayList<RetentionClaim>();
+        followers.forEach((member, acknowledged) -> {
+            if (acknowledged.next().compareTo(usable) >= 0) claims.add(new RetentionClaim.Follower(member, acknowledged.next()));
         });
         for (LogPin pin : pins) claims.add(pin.claim(now));
-        return RetentionPolicy.decide(new Claim.Checkpoint(needed), claims, image.segmentBytes(), limits);
+        return RetentionPolicy.decide(new RetentionClaim.Checkpoint(needed), claims, state.segmentBytes(), limits);
     }
 
     /** Returns the first entry to retain. Pins that were added after the decision, or could not be released, still apply. Requires the lock. */
-    private long firstKept(Kept kept) {
-        return pins.stream().mapToLong(pin -> pin.from().value()).reduce(kept.from().value(), Math::min);
+    private long firstRetained(RetainedRange retained) {
+        return pins.stream().mapToLong(pin -> pin.from().value()).reduce(retained.from().value(), Math::min);
     }
 
-    private void lapse(LogPin pin) {
+    private void expire(LogPin pin) {
         LOG.atWarn().addKeyValue("owner", pin.owner()).addKeyValue("reason", pin.reason()).addKeyValue("from", pin.from()).log("log retention pin expired");
-        pin.lapse();
+        pin.expire();
     }
 
-    private void tellLeftBehind(Kept kept) {
-        var behind = new HashSet<NodeId>();
-        for (Hold hold : kept.lapsed()) {
-            if (!(hold.claim() instanceof Claim.Follower(NodeId member, Lsn from))) continue;
-            behind.add(member);
-            if (leftBehind.add(member)) {
+    private void logLaggingFollowers(RetainedRange retained) {
+        var lagging = new HashSet<NodeId>();
+        for (Hold hold : retained.expired()) {
+            if (!(hold.claim() instanceof RetentionClaim.Follower(NodeId member, Lsn from))) continue;
+            lagging.add(member);
+            if (laggingFollowers.add(member)) {
                 LOG.atWarn().addKeyValue("member", member).addKeyValue("from", from).addKeyValue("bytes", hold.bytes()).log("follower is too far behind; no longer retaining the log for it");
             }
         }
-        leftBehind.retainAll(behind);
+        laggingFollowers.retainAll(lagging);
     }
 }

@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.Lsn;
-import io.lynse.storage.log.Kept.Hold;
+import io.lynse.storage.log.RetainedRange.Hold;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,26 +31,26 @@ final class RetentionPolicy {
      * @param others the other claims, in any order
      * @param log the segments, oldest first. There must be at least one.
      */
-    static Kept decide(Claim.Checkpoint needed, List<Claim> others, List<SegmentBytes> log, RetentionLimits limits) {
+    static RetainedRange decide(RetentionClaim.Checkpoint needed, List<RetentionClaim> others, List<SegmentBytes> log, RetentionLimits limits) {
         var holds = new ArrayList<Hold>();
-        var lapsed = new ArrayList<Hold>();
+        var expired = new ArrayList<Hold>();
         holds.add(new Hold(needed, bytesFrom(needed.from(), log)));
-        for (Claim claim : others) {
+        for (RetentionClaim claim : others) {
             var hold = new Hold(claim, bytesFrom(claim.from(), log));
-            boolean free = claim.from().compareTo(needed.from()) >= 0; // Retained for the checkpoint anyway.
-            (free || counts(hold, log.getFirst().first(), limits) ? holds : lapsed).add(hold);
+            boolean coveredByCheckpoint = claim.from().compareTo(needed.from()) >= 0; // Retained for the checkpoint anyway.
+            (coveredByCheckpoint || isHonored(hold, log.getFirst().first(), limits) ? holds : expired).add(hold);
         }
         holds.sort(Comparator.comparing(hold -> hold.claim().from())); // The sort is stable, so the checkpoint's claim comes first in a tie.
         long bytes = log.stream().mapToLong(SegmentBytes::bytes).sum();
-        return new Kept(bytes, holds.getFirst().claim().from(), holds, lapsed);
+        return new RetainedRange(bytes, holds.getFirst().claim().from(), holds, expired);
     }
 
-    private static boolean counts(Hold hold, Lsn first, RetentionLimits limits) {
+    private static boolean isHonored(Hold hold, Lsn first, RetentionLimits limits) {
         return switch (hold.claim()) {
-            case Claim.Checkpoint _ -> true;
+            case RetentionClaim.Checkpoint _ -> true;
             // A follower whose next entry is already trimmed needs a snapshot, so older entries are useless to it.
-            case Claim.Follower follower -> follower.from().compareTo(first) >= 0 && hold.bytes() <= limits.followerBytesMax();
-            case Claim.Pin pin -> pin.age().compareTo(limits.pinAgeMax()) <= 0;
+            case RetentionClaim.Follower follower -> follower.from().compareTo(first) >= 0 && hold.bytes() <= limits.followerBytesMax();
+            case RetentionClaim.Pin pin -> pin.age().compareTo(limits.pinAgeMax()) <= 0;
         };
     }
 

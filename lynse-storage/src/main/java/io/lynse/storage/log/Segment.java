@@ -42,13 +42,13 @@ final class Segment {
         dropped = true;
     }
 
-    boolean hasRoomFor(int space) {
-        return header.capacity() - end >= space;
+    boolean hasSpaceFor(int frameBytes) {
+        return header.capacity() - end >= frameBytes;
     }
 
     /** Records a frame that was appended. */
     void add(Frame frame) {
-        boolean first = frame.index() == 0 && !frame.isMark();
+        boolean first = frame.index() == 0 && !frame.isMarker();
         if (first && (indexed == 0 || end - indexOffsets[indexed - 1] >= INDEX_STEP)) {
             if (indexed == indexLsns.length) {
                 indexLsns = Arrays.copyOf(indexLsns, indexed * 2);
@@ -57,7 +57,7 @@ final class Segment {
             indexLsns[indexed] = frame.entry().lsn();
             indexOffsets[indexed++] = end;
         }
-        end += frame.space();
+        end += frame.size();
     }
 
     void writtenUpTo(int offset) {
@@ -65,7 +65,7 @@ final class Segment {
     }
 
     /** Removes the frames from {@code offset} on. */
-    void cut(int offset) {
+    void truncate(int offset) {
         end = offset;
         written = Math.min(written, offset);
         while (indexed > 0 && indexOffsets[indexed - 1] >= offset) indexed--;
@@ -74,7 +74,7 @@ final class Segment {
     /** Returns a frame boundary at or before the start of an entry that starts in this segment. */
     int offsetBefore(long lsn) {
         int found = Arrays.binarySearch(indexLsns, 0, indexed, lsn);
-        int at = found >= 0 ? found : -found - 2;
-        return at < 0 ? SegmentHeader.BYTES : indexOffsets[at];
+        int index = found >= 0 ? found : -found - 2;
+        return index < 0 ? SegmentHeader.BYTES : indexOffsets[index];
     }
 }

@@ -66,18 +66,18 @@ final class SegmentFiles {
     }
 
     /** Creates the file of a segment and leaves it open. */
-    void make(Segment segment) throws IOException {
+    void create(Segment segment) throws IOException {
         SegmentHeader header = segment.header;
         boolean reuse;
         synchronized (this) {
             reuse = spare == Spare.READY && header.capacity() == capacityMax;
             if (reuse) spare = Spare.NONE;
         }
-        LogDisk.File file = reuse ? disk.open(SPARE) : filled(FRESH, header.capacity());
+        LogDisk.File file = reuse ? disk.open(SPARE) : createZeroFilled(FRESH, header.capacity());
         file.write(header.encode(), 0);
-        file.force();
+        file.sync();
         disk.rename(reuse ? SPARE : FRESH, header.fileName());
-        disk.forceDirectory();
+        disk.syncDirectory();
         segment.file = file;
     }
 
@@ -93,7 +93,7 @@ final class SegmentFiles {
         }
         if (keep) disk.rename(segment.header.fileName(), SPARE);
         else disk.delete(segment.header.fileName());
-        disk.forceDirectory(); // Sync each deletion, because a crash could leave a gap if they were reordered.
+        disk.syncDirectory(); // Sync each deletion, because a crash could leave a gap if they were reordered.
         if (keep) setSpare(Spare.READY);
     }
 
@@ -114,13 +114,13 @@ final class SegmentFiles {
             filling = true;
         }
         try {
-            filled(FILLING, capacityMax).close();
+            createZeroFilled(FILLING, capacityMax).close();
             disk.rename(FILLING, SPARE);
             result = Spare.READY;
-        } catch (IOException tooEarly) {
+        } catch (IOException ignored) {
             // Preallocation is optional. If the disk is full or broken, the log thread reports that when it needs the file.
         } finally {
-            ended(result);
+            finishPreallocation(result);
         }
     }
 
@@ -128,7 +128,7 @@ final class SegmentFiles {
         spare = state;
     }
 
-    private synchronized void ended(Spare result) {
+    private synchronized void finishPreallocation(Spare result) {
         spare = result;
         filling = false;
         notifyAll();
@@ -141,21 +141,21 @@ final class SegmentFiles {
         while (filling) {
             try {
                 wait();
-            } catch (InterruptedException again) {
+            } catch (InterruptedException interruption) {
                 interrupted = true;
             }
         }
         if (interrupted) Thread.currentThread().interrupt();
     }
 
-    private LogDisk.File filled(String name, int capacity) throws IOException {
+    private LogDisk.File createZeroFilled(String name, int capacity) throws IOException {
         LogDisk.@Nullable File file = disk.create(name);
         try {
             zero(file, 0, capacity);
-            file.force();
-            LogDisk.File made = file;
+            file.sync();
+            LogDisk.File complete = file;
             file = null;
-            return made;
+            return complete;
         } finally {
             if (file != null) {
                 file.close();
@@ -167,7 +167,7 @@ final class SegmentFiles {
     private void discard(String name) {
         try {
             disk.delete(name);
-        } catch (IOException stays) {
+        } catch (IOException ignored) {
             // The next attempt overwrites the file, or the next startup deletes it.
         }
     }
@@ -175,8 +175,8 @@ final class SegmentFiles {
     /** Overwrites a range with zeros. */
     static void zero(LogDisk.File file, int from, int to) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(1 << 20, Math.max(1, to - from)));
-        for (int at = from; at < to; at += zeros.capacity()) {
-            file.write(zeros.clear().limit(Math.min(zeros.capacity(), to - at)), at);
+        for (int position = from; position < to; position += zeros.capacity()) {
+            file.write(zeros.clear().limit(Math.min(zeros.capacity(), to - position)), position);
         }
     }
 }

@@ -23,11 +23,11 @@ import java.util.function.LongSupplier;
  *
  * <h2>Guarantees</h2>
  * <ul>
- * <li>An entry that {@code sync} has confirmed survives any crash unchanged, or {@link #open} fails with {@link LogDamagedException}.
+ * <li>An entry that {@code sync} has confirmed survives any crash unchanged, or {@link #open} fails with {@link LogCorruptedException}.
  * <li>Of the unconfirmed entries, at most a prefix survives. Recovery never returns a partial entry or an entry after a gap.
- * <li>A failed write or fsync is not retried. The state of the disk is unknown, so the log stops permanently. The only exception is a write to a full disk (see {@link GroupWriter}).
+ * <li>A failed write or fsync is not retried. The state of the disk is unknown, so the log stops permanently. The only exception is a write to a full disk (see {@link GroupCommitWriter}).
  * </ul>
- * {@link SegmentHeader}, {@link Frame} and {@link CutIntent} describe the file formats, and {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is distinguished from corruption.
+ * {@link SegmentHeader}, {@link Frame} and {@link TruncationIntent} describe the file formats, and {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is distinguished from corruption.
  *
  * <h2>Costs</h2>
  * Each frame of up to 1 MiB has 64 bytes of overhead. Each byte is copied once and checksummed once with CRC32C. Each group needs one write and one fsync.
@@ -35,29 +35,29 @@ import java.util.function.LongSupplier;
 public final class WriteAheadLog implements AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final LogImage image;
+    private final LogState state;
     private final LogThread thread;
-    private final LogEnds ends;
-    private final Appending appending;
+    private final LogTruncator truncator;
+    private final AppendLock appendLock;
     private final ReadableLog readable;
     private final Retention retention;
 
-    private WriteAheadLog(LogDisk disk, LogSettings settings, SegmentFiles files, LogImage image) {
-        this.image = image;
-        Condition turn = lock.newCondition();
+    private WriteAheadLog(LogDisk disk, LogSettings settings, SegmentFiles files, LogState state) {
+        this.state = state;
+        Condition appendLockReleased = lock.newCondition();
         Condition space = lock.newCondition();
-        thread = new LogThread(settings, files, image, lock, turn, space);
-        readable = new ReadableLog(disk, image, lock);
-        ends = new LogEnds(readable, disk, files, image, thread, lock);
-        appending = new Appending(settings, image, lock, turn, space, thread, ends);
-        retention = new Retention(image, thread, ends, lock);
+        thread = new LogThread(settings, files, state, lock, appendLockReleased, space);
+        readable = new ReadableLog(disk, state, lock);
+        truncator = new LogTruncator(readable, disk, files, state, thread, lock);
+        appendLock = new AppendLock(settings, state, lock, appendLockReleased, space, thread, truncator);
+        retention = new Retention(state, thread, truncator, lock);
     }
 
     /**
      * Opens the log, or creates an empty one. A torn tail is truncated.
      *
      * @param directory the log directory, which is created if necessary. It must contain only the log, and the caller must have locked it.
-     * @throws LogDamagedException if durable entries cannot be read. It names the file, offset and LSN.
+     * @throws LogCorruptedException if durable entries cannot be read. It names the file, offset and LSN.
      * @throws UncheckedIOException on an I/O error
      */
     public static WriteAheadLog open(Path directory, LogSettings settings) {
@@ -84,21 +84,21 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param from the first required entry
      * @param upTo the last required entry
      * @return the last entry of the repaired log
-     * @throws LogDamagedException if a required entry cannot be read
+     * @throws LogCorruptedException if a required entry cannot be read
      */
-    public static Lsn mendCopy(Path directory, LogSettings settings, Lsn from, Lsn upTo) {
+    public static Lsn repairCopy(Path directory, LogSettings settings, Lsn from, Lsn upTo) {
         try {
             DirectoryDisk disk = DirectoryDisk.at(directory);
-            return CopiedLog.mend(disk, new SegmentFiles(disk, settings.segmentBytes(), Runnable::run), from, upTo);
+            return CopiedLog.repair(disk, new SegmentFiles(disk, settings.segmentBytes(), Runnable::run), from, upTo);
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot open the log in " + directory + ": " + failure.getMessage(), failure);
         }
     }
 
     /**
-     * Turns {@linkplain #parts segment prefixes} into a valid log by durably padding each file with zeros to its full length.
+     * Turns {@linkplain #segmentPrefixes segment prefixes} into a valid log by durably padding each file with zeros to its full length.
      *
-     * @throws LogDamagedException if a file is not a valid segment prefix
+     * @throws LogCorruptedException if a file is not a valid segment prefix
      */
     public static void completeCopy(Path directory) {
         try {
@@ -120,11 +120,11 @@ public final class WriteAheadLog implements AutoCloseable {
     /** @param needed the first entry that must be intact */
     static WriteAheadLog open(LogDisk disk, LogSettings settings, Executor background, LongSupplier segmentIds, Lsn needed) throws IOException {
         var files = new SegmentFiles(disk, settings.segmentBytes(), background);
-        var image = new LogImage(LogRecovery.run(disk, files, needed), settings, files, segmentIds);
-        if (image.active().file == null) files.make(image.active());
-        var log = new WriteAheadLog(disk, settings, files, image);
+        var state = new LogState(LogRecovery.run(disk, files, needed), settings, files, segmentIds);
+        if (state.active().file == null) files.create(state.active());
+        var log = new WriteAheadLog(disk, settings, files, state);
         log.thread.start();
-        log.retention.needs(needed);
+        log.retention.setRequiredFrom(needed);
         return log;
     }
 
@@ -150,7 +150,7 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param payloadBytes the size of the whole payload
      */
     public EntryAppender begin(Epoch epoch, int type, int version, long payloadBytes) {
-        return appending.begin(epoch, type, version, payloadBytes);
+        return appendLock.begin(epoch, type, version, payloadBytes);
     }
 
     /**
@@ -165,8 +165,8 @@ public final class WriteAheadLog implements AutoCloseable {
     public CompletableFuture<Lsn> sync(Lsn upTo) {
         lock.lock();
         try {
-            if (upTo.value() > image.lastLsn()) throw new IllegalArgumentException("entry " + upTo + " is not in the log, which ends at " + image.lastLsn());
-            if (upTo.value() <= image.durable()) return CompletableFuture.completedFuture(new Lsn(image.durable()));
+            if (upTo.value() > state.lastLsn()) throw new IllegalArgumentException("entry " + upTo + " is not in the log, which ends at " + state.lastLsn());
+            if (upTo.value() <= state.durable()) return CompletableFuture.completedFuture(new Lsn(state.durable()));
             return thread.sync(upTo.value());
         } finally {
             lock.unlock();
@@ -177,22 +177,22 @@ public final class WriteAheadLog implements AutoCloseable {
     public void requestSync() {
         lock.lock();
         try {
-            thread.requestForce();
+            thread.requestSync();
         } finally {
             lock.unlock();
         }
     }
 
     /** Registers a listener for every later fsync and for a failure of the log. */
-    public void listen(DurabilityListener listener) {
-        thread.listen(listener);
+    public void addListener(DurabilityListener listener) {
+        thread.addListener(listener);
     }
 
     /** Returns the epoch of the last entry, or {@link Epoch#NONE} if there is none. */
     public Epoch lastEpoch() {
         lock.lock();
         try {
-            return new Epoch(image.epochs.last());
+            return new Epoch(state.epochs.last());
         } finally {
             lock.unlock();
         }
@@ -200,17 +200,17 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Returns the LSN of the first retained entry, or the next LSN if the log is empty. */
     public Lsn firstLsn() {
-        return locked(image::firstLsn);
+        return readUnderLock(state::firstLsn);
     }
 
     /** Returns the LSN of the last appended entry, durable or not, or {@link Lsn#NONE} if there is none. */
     public Lsn lastLsn() {
-        return locked(image::lastLsn);
+        return readUnderLock(state::lastLsn);
     }
 
     /** Returns the LSN up to which all entries are durable. */
     public Lsn durableLsn() {
-        return locked(image::durable);
+        return readUnderLock(state::durable);
     }
 
     /**
@@ -230,18 +230,18 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param lsn an LSN from {@link #firstLsn} to one above {@link #lastLsn}, which removes nothing
      */
     public void truncateFrom(Lsn lsn) {
-        appending.between(() -> {
-            if (lsn.value() < image.firstLsn() || lsn.value() > image.lastLsn() + 1) {
+        appendLock.runExclusively(() -> {
+            if (lsn.value() < state.firstLsn() || lsn.value() > state.lastLsn() + 1) {
                 throw new IllegalArgumentException(
-                        "cannot truncate from " + lsn + ": the log contains entries " + image.firstLsn() + " to " + image.lastLsn());
+                        "cannot truncate from " + lsn + ": the log contains entries " + state.firstLsn() + " to " + state.lastLsn());
             }
-            if (lsn.value() <= image.lastLsn()) thread.run(() -> ends.cutFrom(lsn.value()));
+            if (lsn.value() <= state.lastLsn()) thread.run(() -> truncator.truncateFrom(lsn.value()));
         });
     }
 
     /** Durably empties the log, so that it continues after entry {@code last} of epoch {@code epoch}. Used after a rebuild from a snapshot. After a crash during the call, either the log is unchanged or the next startup empties it. */
-    public void restartAfter(Lsn last, Epoch epoch) {
-        appending.between(() -> thread.run(() -> ends.restartAfter(last.value(), epoch.value())));
+    public void resetAfter(Lsn last, Epoch epoch) {
+        appendLock.runExclusively(() -> thread.run(() -> truncator.resetAfter(last.value(), epoch.value())));
     }
 
     /**
@@ -251,9 +251,9 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param upTo the last entry. It must be durable and committed, so that it is never truncated.
      * @throws LogTrimmedException if the entries have been trimmed
      */
-    public List<LogPart> parts(Lsn from, Lsn upTo) {
+    public List<SegmentPrefix> segmentPrefixes(Lsn from, Lsn upTo) {
         try (var reader = new LogReader(readable, upTo.value() + 1)) {
-            return readable.parts(from.value(), upTo.value(), reader.position());
+            return readable.segmentPrefixes(from.value(), upTo.value(), reader.position());
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read the log: " + failure.getMessage(), failure);
         }
@@ -268,7 +268,7 @@ public final class WriteAheadLog implements AutoCloseable {
     public List<EpochEnd> epochs() {
         lock.lock();
         try {
-            return image.epochs.toList();
+            return state.epochs.toList();
         } finally {
             lock.unlock();
         }
@@ -280,15 +280,15 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Returns how long the current disk operation has been running, including any wait for free space, or zero if there is none. */
-    public Duration diskSilence() {
-        return thread.diskSilence();
+    public Duration currentIoDuration() {
+        return thread.currentIoDuration();
     }
 
     /** Makes a full disk fail the log instead of stalling it. Call before closing. */
-    public void waitForRoomNoLonger() {
+    public void stopWaitingForDiskSpace() {
         lock.lock();
         try {
-            thread.waitForRoomNoLonger();
+            thread.stopWaitingForDiskSpace();
         } finally {
             lock.unlock();
         }
@@ -301,11 +301,11 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Records the durable LSN on disk immediately, instead of after the idle delay. */
-    void mark() {
-        appending.between(() -> thread.run(thread::flushWithMark));
+    void writeMarker() {
+        appendLock.runExclusively(() -> thread.run(thread::flushWithMarker));
     }
 
-    private Lsn locked(LongSupplier value) {
+    private Lsn readUnderLock(LongSupplier value) {
         lock.lock();
         try {
             return new Lsn(value.getAsLong());

@@ -15,13 +15,13 @@ public final class StorageResources implements AutoCloseable {
     private final TaskPool diskChecks = TaskPool.elastic("lynse-disk");
     private final TaskPool scrubs = TaskPool.lowPriority("lynse-scrub");
     private final TaskPool checksums = TaskPool.lowPriority("lynse-sums");
-    private final RateLimit scrubRate;
+    private final RateLimiter scrubRate;
     private final boolean scrubsContinuously;
 
     /** @param scrubBytesPerSecond the limit for all stores together; 0 scrubs only on request */
     public StorageResources(long scrubBytesPerSecond) {
         scrubsContinuously = scrubBytesPerSecond > 0;
-        scrubRate = new RateLimit(scrubsContinuously ? scrubBytesPerSecond : ON_DEMAND_SCRUB_BYTES_PER_SECOND, System::nanoTime);
+        scrubRate = new RateLimiter(scrubsContinuously ? scrubBytesPerSecond : ON_DEMAND_SCRUB_BYTES_PER_SECOND, System::nanoTime);
     }
 
     public TaskGroup newCheckpointTasks() {
@@ -41,7 +41,7 @@ public final class StorageResources implements AutoCloseable {
         return checksums.newGroup();
     }
 
-    public RateLimit scrubRate() {
+    public RateLimiter scrubRate() {
         return scrubRate;
     }
 

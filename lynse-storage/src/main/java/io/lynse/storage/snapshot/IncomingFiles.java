@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IncomingFiles implements AutoCloseable {
 
-    static final String FOLDER = "incoming";
+    static final String DIRECTORY_NAME = "incoming";
     private static final int BUFFER_BYTES = 1 << 18;
 
     /**
@@ -36,37 +36,37 @@ public final class IncomingFiles implements AutoCloseable {
      *
      * @param file the file's index in the manifest
      */
-    public record Missing(int file, long from, long bytes) {}
+    public record MissingRange(int file, long from, long bytes) {}
 
     /** The state of a file after a chunk was appended. */
-    public enum Arrival {
-        MORE_TO_COME, COMPLETE,
+    public enum AppendResult {
+        INCOMPLETE, COMPLETE,
         /** All bytes arrived, but the checksum does not match the manifest. The file was deleted and must be fetched again from the start. */
-        DAMAGED
+        CORRUPT
     }
 
-    private final Path folder;
-    private CheckpointList list;
+    private final Path stagingDirectory;
+    private CheckpointManifest manifest;
     private final BitSet complete = new BitSet();
-    private @Nullable Open open;
+    private @Nullable PartialFile open;
     private final AtomicLong bytesDone = new AtomicLong();
     private volatile long bytesTotal;
 
-    private record Open(int file, FileChannel out, FileSum sum) {}
+    private record PartialFile(int file, FileChannel out, FileChecksum checksum) {}
 
     /** @param directory the node's data directory */
-    public IncomingFiles(Path directory, CheckpointList list) {
-        this.folder = directory.resolve(FOLDER);
-        this.list = list;
+    public IncomingFiles(Path directory, CheckpointManifest manifest) {
+        this.stagingDirectory = directory.resolve(DIRECTORY_NAME);
+        this.manifest = manifest;
     }
 
     /** Returns the directory that contains the staged files. */
     public Path files() {
-        return folder.resolve("files");
+        return stagingDirectory.resolve("files");
     }
 
-    public CheckpointList list() {
-        return list;
+    public CheckpointManifest manifest() {
+        return manifest;
     }
 
     /** Returns the number of bytes staged, including partial files. */
@@ -83,62 +83,62 @@ public final class IncomingFiles implements AutoCloseable {
      *
      * @throws UncheckedIOException on an I/O error
      */
-    public void begin(CheckpointList wanted) {
+    public void begin(CheckpointManifest newManifest) {
         try {
             closePart();
-            list = wanted;
+            manifest = newManifest;
             complete.clear();
-            bytesTotal = wanted.bytes();
+            bytesTotal = newManifest.bytes();
             bytesDone.set(0);
             for (String each : List.of("log", "collections")) Files.createDirectories(files().resolve(each)); // A checkpoint may have no collections.
-            AtomicFile.forceDirectory(parent(folder.toAbsolutePath()));
-            removeOthers();
-            for (int file = 0; file < list.files().size(); file++) takeStock(file);
+            AtomicFile.syncDirectory(parent(stagingDirectory.toAbsolutePath()));
+            deleteUnlistedFiles();
+            for (int file = 0; file < manifest.files().size(); file++) resumeFile(file);
         } catch (IOException failure) {
-            throw refused(failure);
+            throw ioFailure(failure);
         }
     }
 
-    private void removeOthers() throws IOException {
-        Set<Path> wanted = list.files().stream().flatMap(file -> Stream.of(place(file), part(file))).collect(Collectors.toSet());
-        Set<Path> folders = wanted.stream().map(IncomingFiles::parent).collect(Collectors.toSet());
-        for (Path found : Folders.below(files()).reversed()) {
-            boolean kept = wanted.contains(found) || folders.contains(found) || parent(found).equals(files()) && Files.isDirectory(found);
-            if (!kept) Folders.delete(found);
+    private void deleteUnlistedFiles() throws IOException {
+        Set<Path> expected = manifest.files().stream().flatMap(file -> Stream.of(finalPath(file), partialPath(file))).collect(Collectors.toSet());
+        Set<Path> directories = expected.stream().map(IncomingFiles::parent).collect(Collectors.toSet());
+        for (Path found : FileTrees.descendants(files()).reversed()) {
+            boolean kept = expected.contains(found) || directories.contains(found) || parent(found).equals(files()) && Files.isDirectory(found);
+            if (!kept) FileTrees.delete(found);
         }
     }
 
-    private void takeStock(int file) throws IOException {
-        CheckpointFile wanted = list.files().get(file);
-        Path place = place(wanted);
-        Files.createDirectories(parent(place));
-        if (Files.exists(place) && Files.size(place) == wanted.bytes() && sum(wanted, place).fits()) {
+    private void resumeFile(int file) throws IOException {
+        CheckpointFile expected = manifest.files().get(file);
+        Path target = finalPath(expected);
+        Files.createDirectories(parent(target));
+        if (Files.exists(target) && Files.size(target) == expected.bytes() && checksumOf(expected, target).matches()) {
             complete.set(file);
-            bytesDone.addAndGet(wanted.bytes());
-            Files.deleteIfExists(part(wanted));
+            bytesDone.addAndGet(expected.bytes());
+            Files.deleteIfExists(partialPath(expected));
             return;
         }
-        Files.deleteIfExists(place);
-        if (wanted.bytes() > 0 && !Files.exists(part(wanted))) return;
-        Open part = opened(file, wanted);
-        long here = part.sum.bytes();
-        bytesDone.addAndGet(here);
-        if (here >= wanted.bytes()) ended(part, wanted); // The file is empty, or was fully received before a crash.
+        Files.deleteIfExists(target);
+        if (expected.bytes() > 0 && !Files.exists(partialPath(expected))) return;
+        PartialFile part = openPartial(file, expected);
+        long received = part.checksum.bytes();
+        bytesDone.addAndGet(received);
+        if (received >= expected.bytes()) finishFile(part, expected); // The file is empty, or was fully received before a crash.
         closePart();
     }
 
     /** Returns the ranges that still have to be fetched, in manifest order. */
-    public List<Missing> missing() {
+    public List<MissingRange> missing() {
         try {
-            var missing = new ArrayList<Missing>();
-            for (int file = complete.nextClearBit(0); file < list.files().size(); file = complete.nextClearBit(file + 1)) {
-                CheckpointFile wanted = list.files().get(file);
-                long here = open != null && open.file == file ? open.sum.bytes() : Files.exists(part(wanted)) ? Files.size(part(wanted)) : 0;
-                missing.add(new Missing(file, here, wanted.bytes() - here));
+            var missing = new ArrayList<MissingRange>();
+            for (int file = complete.nextClearBit(0); file < manifest.files().size(); file = complete.nextClearBit(file + 1)) {
+                CheckpointFile expected = manifest.files().get(file);
+                long received = open != null && open.file == file ? open.checksum.bytes() : Files.exists(partialPath(expected)) ? Files.size(partialPath(expected)) : 0;
+                missing.add(new MissingRange(file, received, expected.bytes() - received));
             }
             return missing;
         } catch (IOException failure) {
-            throw refused(failure);
+            throw ioFailure(failure);
         }
     }
 
@@ -146,42 +146,42 @@ public final class IncomingFiles implements AutoCloseable {
      * Appends a chunk to a file.
      *
      * @param offset the chunk's offset in the file
-     * @param piece the data from position to limit. It may be empty only if the file is empty.
+     * @param chunk the data from position to limit. It may be empty only if the file is empty.
      * @throws IllegalArgumentException if the chunk is not the next one expected
      * @throws UncheckedIOException on an I/O error
      */
-    public Arrival append(int file, long offset, ByteBuffer piece) {
-        if (file < 0 || file >= list.files().size() || complete.get(file)) throw new IllegalArgumentException("file " + file + " is already complete or not in the manifest");
-        CheckpointFile wanted = list.files().get(file);
+    public AppendResult append(int file, long offset, ByteBuffer chunk) {
+        if (file < 0 || file >= manifest.files().size() || complete.get(file)) throw new IllegalArgumentException("file " + file + " is already complete or not in the manifest");
+        CheckpointFile expected = manifest.files().get(file);
         try {
-            Open part = opened(file, wanted);
-            long here = part.sum.bytes();
-            if (offset != here || piece.remaining() > wanted.bytes() - here) {
+            PartialFile part = openPartial(file, expected);
+            long received = part.checksum.bytes();
+            if (offset != received || chunk.remaining() > expected.bytes() - received) {
                 throw new IllegalArgumentException(
-                        "unexpected chunk of " + piece.remaining() + " bytes at offset " + offset + " of " + wanted.path() + ": received " + here + " of " + wanted.bytes() + " bytes so far");
+                        "unexpected chunk of " + chunk.remaining() + " bytes at offset " + offset + " of " + expected.path() + ": received " + received + " of " + expected.bytes() + " bytes so far");
             }
-            part.sum.add(piece);
-            int bytes = piece.remaining();
-            for (long at = offset; piece.hasRemaining(); ) at += part.out.write(piece, at);
+            part.checksum.add(chunk);
+            int bytes = chunk.remaining();
+            for (long at = offset; chunk.hasRemaining(); ) at += part.out.write(chunk, at);
             bytesDone.addAndGet(bytes);
-            return part.sum.bytes() < wanted.bytes() ? Arrival.MORE_TO_COME : ended(part, wanted);
+            return part.checksum.bytes() < expected.bytes() ? AppendResult.INCOMPLETE : finishFile(part, expected);
         } catch (IOException failure) {
-            throw refused(failure);
+            throw ioFailure(failure);
         }
     }
 
-    private Arrival ended(Open part, CheckpointFile wanted) throws IOException {
-        boolean fits = part.sum.fits();
-        if (fits) part.out.force(true);
+    private AppendResult finishFile(PartialFile part, CheckpointFile expected) throws IOException {
+        boolean matches = part.checksum.matches();
+        if (matches) part.out.force(true);
         closePart();
-        if (!fits) {
-            Files.delete(part(wanted));
-            bytesDone.addAndGet(-part.sum.bytes());
-            return Arrival.DAMAGED;
+        if (!matches) {
+            Files.delete(partialPath(expected));
+            bytesDone.addAndGet(-part.checksum.bytes());
+            return AppendResult.CORRUPT;
         }
-        Files.move(part(wanted), place(wanted), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(partialPath(expected), finalPath(expected), StandardCopyOption.ATOMIC_MOVE);
         complete.set(part.file);
-        return Arrival.COMPLETE;
+        return AppendResult.COMPLETE;
     }
 
     /**
@@ -189,12 +189,12 @@ public final class IncomingFiles implements AutoCloseable {
      *
      * @throws IllegalStateException if a file is incomplete
      */
-    public void settle() {
-        if (complete.cardinality() < list.files().size()) throw new IllegalStateException("some snapshot files are incomplete");
+    public void sync() {
+        if (complete.cardinality() < manifest.files().size()) throw new IllegalStateException("some snapshot files are incomplete");
         try {
-            Folders.forceNames(folder);
+            FileTrees.syncDirectories(stagingDirectory);
         } catch (IOException failure) {
-            throw refused(failure);
+            throw ioFailure(failure);
         }
     }
 
@@ -202,9 +202,9 @@ public final class IncomingFiles implements AutoCloseable {
     public void discard() {
         try {
             closePart();
-            Folders.delete(folder);
+            FileTrees.delete(stagingDirectory);
         } catch (IOException failure) {
-            throw refused(failure);
+            throw ioFailure(failure);
         }
     }
 
@@ -214,16 +214,16 @@ public final class IncomingFiles implements AutoCloseable {
         try {
             closePart();
         } catch (IOException failure) {
-            throw refused(failure);
+            throw ioFailure(failure);
         }
     }
 
-    private Open opened(int file, CheckpointFile wanted) throws IOException {
+    private PartialFile openPartial(int file, CheckpointFile expected) throws IOException {
         if (open != null && open.file == file) return open;
         closePart();
-        Path part = part(wanted);
-        FileSum sum = Files.exists(part) ? sum(wanted, part) : new FileSum(wanted);
-        open = new Open(file, FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE), sum);
+        Path part = partialPath(expected);
+        FileChecksum checksum = Files.exists(part) ? checksumOf(expected, part) : new FileChecksum(expected);
+        open = new PartialFile(file, FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE), checksum);
         return open;
     }
 
@@ -236,27 +236,27 @@ public final class IncomingFiles implements AutoCloseable {
         return Objects.requireNonNull(path.getParent(), "staged path has no parent directory");
     }
 
-    private Path place(CheckpointFile file) {
+    private Path finalPath(CheckpointFile file) {
         return files().resolve(file.path());
     }
 
-    private Path part(CheckpointFile file) {
-        String sum = HexFormat.of().toHexDigits(file.crc32());
-        return files().resolve(file.path() + "." + file.bytes() + "." + sum + ".part");
+    private Path partialPath(CheckpointFile file) {
+        String checksum = HexFormat.of().toHexDigits(file.crc32());
+        return files().resolve(file.path() + "." + file.bytes() + "." + checksum + ".part");
     }
 
-    private static FileSum sum(CheckpointFile file, Path found) throws IOException {
-        var sum = new FileSum(file);
+    private static FileChecksum checksumOf(CheckpointFile file, Path found) throws IOException {
+        var checksum = new FileChecksum(file);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
         try (FileChannel in = FileChannel.open(found, StandardOpenOption.READ)) {
-            while (in.read(buffer.clear(), sum.bytes()) > 0) sum.add(buffer.flip());
+            while (in.read(buffer.clear(), checksum.bytes()) > 0) checksum.add(buffer.flip());
         }
-        return sum;
+        return checksum;
     }
 
-    private UncheckedIOException refused(IOException failure) {
+    private UncheckedIOException ioFailure(IOException failure) {
         // ClosedChannelException has no message.
         String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        return new UncheckedIOException("cannot stage snapshot files in " + folder + ": " + reason, failure);
+        return new UncheckedIOException("cannot stage snapshot files in " + stagingDirectory + ": " + reason, failure);
     }
 }

@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.checkpoint.Checkpoints;
-import io.lynse.storage.checkpoint.HeldCheckpoint;
+import io.lynse.storage.checkpoint.RetainedCheckpoint;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DataDirectory;
@@ -37,13 +37,13 @@ public final class SnapshotSource {
      * @param owner a human-readable name of the receiving node
      * @throws LynseException Unavailable if the disk is full, or if a collection is unavailable and the snapshot would be incomplete
      */
-    public GivenCheckpoint lease(String owner) {
+    public SnapshotLease lease(String owner) {
         if (checkpoints.isDiskExhausted()) throw unavailable("the disk is full");
-        var taken = new AtomicReference<@Nullable GivenCheckpoint>();
+        var taken = new AtomicReference<@Nullable SnapshotLease>();
         checkpoints.takeAndPin(image -> pin(owner, image, taken));
-        GivenCheckpoint checkpoint = Objects.requireNonNull(taken.get());
+        SnapshotLease checkpoint = Objects.requireNonNull(taken.get());
         try {
-            checkpoint.list(wal);
+            checkpoint.manifest(wal);
             return checkpoint;
         } catch (RuntimeException failed) {
             checkpoint.close();
@@ -51,10 +51,10 @@ public final class SnapshotSource {
         }
     }
 
-    private boolean pin(String owner, Applier.Image image, AtomicReference<@Nullable GivenCheckpoint> taken) {
-        HeldCheckpoint held = HeldCheckpoint.take(image, files, wal, owner, "copies a checkpoint", () -> expire(taken.get()));
+    private boolean pin(String owner, Applier.Image image, AtomicReference<@Nullable SnapshotLease> taken) {
+        RetainedCheckpoint held = RetainedCheckpoint.retain(image, files, wal, owner, "copies a checkpoint", () -> expire(taken.get()));
         if (held == null) return false;
-        var checkpoint = new GivenCheckpoint(directory, held, checkpoints::removeLease);
+        var checkpoint = new SnapshotLease(directory, held, checkpoints::removeLease);
         taken.set(checkpoint);
         checkpoints.addLease(checkpoint);
         for (StoredCollection collection : image.state().catalog().storedCollections()) {
@@ -66,8 +66,8 @@ public final class SnapshotSource {
         return true;
     }
 
-    private static void expire(@Nullable GivenCheckpoint checkpoint) {
-        if (checkpoint != null) checkpoint.lapse();
+    private static void expire(@Nullable SnapshotLease checkpoint) {
+        if (checkpoint != null) checkpoint.expire();
     }
 
     private static LynseException unavailable(String reason) {

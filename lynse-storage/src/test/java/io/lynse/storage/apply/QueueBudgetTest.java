@@ -10,35 +10,35 @@ import org.junit.jupiter.api.Test;
 class QueueBudgetTest {
 
     private static final int KIB = 1024;
-    private static final Duration NOT_AT_ALL = Duration.ZERO;
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration NO_WAIT = Duration.ZERO;
+    private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
     private final QueueBudget budget = new QueueBudget(100 * KIB);
 
     @Test
-    void takesWhatFits() throws InterruptedException {
-        assertThat(budget.acquire(60 * KIB, NOT_AT_ALL)).isTrue();
-        assertThat(budget.acquire(40 * KIB, NOT_AT_ALL)).isTrue();
-        assertThat(budget.acquire(1 * KIB, NOT_AT_ALL)).isFalse();
+    void admitsEntriesThatFit() throws InterruptedException {
+        assertThat(budget.acquire(60 * KIB, NO_WAIT)).isTrue();
+        assertThat(budget.acquire(40 * KIB, NO_WAIT)).isTrue();
+        assertThat(budget.acquire(1 * KIB, NO_WAIT)).isFalse();
         budget.release(40 * KIB);
-        assertThat(budget.acquire(1 * KIB, NOT_AT_ALL)).isTrue();
+        assertThat(budget.acquire(1 * KIB, NO_WAIT)).isTrue();
     }
 
     @Test
-    void takesAnEntryAboveTheBudgetWhenItIsAlone() throws InterruptedException {
-        assertThat(budget.acquire(1 * KIB, NOT_AT_ALL)).isTrue();
-        assertThat(budget.acquire(500 * KIB, NOT_AT_ALL)).isFalse();
+    void admitsOversizedEntryWhenQueueIsEmpty() throws InterruptedException {
+        assertThat(budget.acquire(1 * KIB, NO_WAIT)).isTrue();
+        assertThat(budget.acquire(500 * KIB, NO_WAIT)).isFalse();
         budget.release(1 * KIB);
-        assertThat(budget.acquire(500 * KIB, NOT_AT_ALL)).isTrue();
-        assertThat(budget.acquire(1 * KIB, NOT_AT_ALL)).isFalse();
+        assertThat(budget.acquire(500 * KIB, NO_WAIT)).isTrue();
+        assertThat(budget.acquire(1 * KIB, NO_WAIT)).isFalse();
     }
 
     @Test
-    void whoWaitsGetsTheRoomThatIsFreed() throws Exception {
-        assertThat(budget.acquire(100 * KIB, NOT_AT_ALL)).isTrue();
+    void waiterAcquiresReleasedCapacity() throws Exception {
+        assertThat(budget.acquire(100 * KIB, NO_WAIT)).isTrue();
         CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> {
             try {
-                return budget.acquire(100 * KIB, LONG);
+                return budget.acquire(100 * KIB, LONG_WAIT);
             } catch (InterruptedException interrupted) {
                 return false;
             }
@@ -48,17 +48,17 @@ class QueueBudgetTest {
     }
 
     @Test
-    void aLargeEntryIsNotOvertakenForEver() throws Exception {
-        assertThat(budget.acquire(50 * KIB, NOT_AT_ALL)).isTrue();
+    void largeEntryIsNotStarved() throws Exception {
+        assertThat(budget.acquire(50 * KIB, NO_WAIT)).isTrue();
         CompletableFuture<Boolean> large = CompletableFuture.supplyAsync(() -> {
             try {
-                return budget.acquire(500 * KIB, LONG);
+                return budget.acquire(500 * KIB, LONG_WAIT);
             } catch (InterruptedException interrupted) {
                 return false;
             }
         });
-        Awaitility.await().atMost(LONG).until(() -> {
-            boolean overtook = budget.acquire(KIB, NOT_AT_ALL);
+        Awaitility.await().atMost(LONG_WAIT).until(() -> {
+            boolean overtook = budget.acquire(KIB, NO_WAIT);
             if (overtook) budget.release(KIB);
             return !overtook;
         });

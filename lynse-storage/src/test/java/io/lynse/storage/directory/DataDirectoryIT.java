@@ -20,7 +20,7 @@ class DataDirectoryIT {
     Path temporary;
 
     @Test
-    void makesADirectoryAndKeepsItsId() throws IOException {
+    void createsDirectoryAndKeepsNodeId() throws IOException {
         Path path = temporary.resolve("a/b/data");
         NodeId id;
         try (DataDirectory directory = DataDirectory.open(path)) {
@@ -38,42 +38,42 @@ class DataDirectoryIT {
     }
 
     @Test
-    void aCopyGetsAnIdOfItsOwnOnce() throws IOException {
+    void adoptingCopyAssignsNewIdOnce() throws IOException {
         Path original = temporary.resolve("original");
-        NodeId id = opened(original);
+        NodeId id = openAndGetId(original);
         Files.writeString(Files.createDirectory(original.resolve("metadata")).resolve("log"), "votes");
-        Path copy = copied(original, "copy");
+        Path copy = copyDirectory(original, "copy");
 
         assertThat(DataDirectory.adoptCopy(copy, "metadata")).contains(id);
         assertThat(copy.resolve("metadata")).doesNotExist();
         assertThat(copy.resolve("metadata.of-" + id).resolve("log")).hasContent("votes");
         try (DataDirectory adopted = DataDirectory.open(copy)) {
             assertThat(adopted.isCopy()).as("an adopted directory still counts as a copy").isTrue();
-            adopted.settle();
+            adopted.markAsOriginal();
         }
-        NodeId own = opened(copy);
+        NodeId own = openAndGetId(copy);
         assertThat(own).isNotEqualTo(id);
         assertThat(DataDirectory.adoptCopy(copy, "a restart with the same option changes nothing")).as("the wish stands among the node's flags").isEmpty();
-        assertThat(opened(copy)).isEqualTo(own);
-        assertThat(DataDirectory.adoptCopy(copied(copy, "copy of the copy"), "metadata")).contains(own);
+        assertThat(openAndGetId(copy)).isEqualTo(own);
+        assertThat(DataDirectory.adoptCopy(copyDirectory(copy, "copy of the copy"), "metadata")).contains(own);
         assertThat(DataDirectory.adoptCopy(temporary.resolve("new"), "metadata")).isEmpty();
     }
 
     /** Otherwise, the second start would replace the node's id and rename its metadata directory. */
     @Test
-    void aNodeThatBeganWithTheWishToAdoptACopyStaysWhoItIs() {
+    void newDirectoryKeepsIdWhenAdoptIsRepeated() {
         Path own = temporary.resolve("own");
         assertThat(DataDirectory.adoptCopy(own, "metadata")).isEmpty();
-        NodeId id = opened(own);
+        NodeId id = openAndGetId(own);
         assertThat(DataDirectory.adoptCopy(own, "metadata")).isEmpty();
-        assertThat(opened(own)).isEqualTo(id);
+        assertThat(openAndGetId(own)).isEqualTo(id);
     }
 
     @Test
-    void aCopyThatWasOpenedBeforeIsNotTakenForAFreshOneAgain() throws IOException {
-        NodeId id = opened(temporary.resolve("original"));
-        Path copy = copied(temporary.resolve("original"), "copy");
-        assertThat(opened(copy)).isEqualTo(id);
+    void adoptingPreviouslyOpenedCopyDoesNotMarkItFresh() throws IOException {
+        NodeId id = openAndGetId(temporary.resolve("original"));
+        Path copy = copyDirectory(temporary.resolve("original"), "copy");
+        assertThat(openAndGetId(copy)).isEqualTo(id);
 
         assertThat(DataDirectory.adoptCopy(copy, "metadata")).contains(id);
         try (DataDirectory adopted = DataDirectory.open(copy)) {
@@ -82,14 +82,14 @@ class DataDirectoryIT {
     }
 
     /** Opens and closes the directory as a starting node does, and returns its id. */
-    private static NodeId opened(Path path) {
+    private static NodeId openAndGetId(Path path) {
         try (DataDirectory directory = DataDirectory.open(path)) {
-            directory.settle();
+            directory.markAsOriginal();
             return directory.nodeId();
         }
     }
 
-    private Path copied(Path from, String name) throws IOException {
+    private Path copyDirectory(Path from, String name) throws IOException {
         Path to = temporary.resolve(name);
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
@@ -98,7 +98,7 @@ class DataDirectoryIT {
     }
 
     @Test
-    void isHeldOnce() {
+    void rejectsSecondOpenInSameProcess() {
         try (DataDirectory held = DataDirectory.open(temporary)) {
             assertThatThrownBy(() -> DataDirectory.open(temporary))
                     .isInstanceOf(DataDirectoryException.class)
@@ -110,12 +110,12 @@ class DataDirectoryIT {
     }
 
     @Test
-    void isHeldOnceByAllProcesses() throws Exception {
+    void rejectsOpenWhileAnotherProcessHoldsLock() throws Exception {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        Holder.class.getName(),
+                        LockHolder.class.getName(),
                         temporary.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -133,8 +133,8 @@ class DataDirectoryIT {
     }
 
     /** Holds a directory until it is killed. */
-    static final class Holder {
-        private Holder() {}
+    static final class LockHolder {
+        private LockHolder() {}
 
         public static void main(String[] args) throws Exception {
             try (DataDirectory held = DataDirectory.open(Path.of(args[0]))) {
@@ -145,7 +145,7 @@ class DataDirectoryIT {
     }
 
     @Test
-    void refusesWhatBelongsToSomebodyElse() throws IOException {
+    void rejectsDirectoryWithForeignFiles() throws IOException {
         Files.writeString(temporary.resolve("lynse.db"), "not ours");
         assertThatThrownBy(() -> DataDirectory.open(temporary))
                 .isInstanceOf(DataDirectoryException.class)
@@ -155,14 +155,14 @@ class DataDirectoryIT {
     }
 
     @Test
-    void takesADirectoryThatOnlyTheSystemHasTouched() throws IOException {
+    void acceptsDirectoryWithOnlySystemFiles() throws IOException {
         Files.createDirectory(temporary.resolve("lost+found"));
         Files.writeString(temporary.resolve(".keep"), "");
         DataDirectory.open(temporary).close();
     }
 
     @Test
-    void finishesAStartThatWasKilled() throws IOException {
+    void recoversFromInterruptedFirstStart() throws IOException {
         Files.writeString(temporary.resolve("lynse.lock"), "");
         Files.writeString(temporary.resolve("node.id.tmp"), "1234");
         try (DataDirectory directory = DataDirectory.open(temporary)) {
@@ -171,7 +171,7 @@ class DataDirectoryIT {
     }
 
     @Test
-    void refusesAFile() throws IOException {
+    void rejectsRegularFile() throws IOException {
         Path file = Files.writeString(temporary.resolve("file"), "");
         assertThatThrownBy(() -> DataDirectory.open(file))
                 .isInstanceOf(DataDirectoryException.class)
@@ -182,7 +182,7 @@ class DataDirectoryIT {
     }
 
     @Test
-    void refusesADamagedId() throws IOException {
+    void rejectsCorruptIdFile() throws IOException {
         DataDirectory.open(temporary).close();
         Files.write(temporary.resolve("node.id"), new byte[] {0, 1, 2});
         assertThatThrownBy(() -> DataDirectory.open(temporary)).isInstanceOf(DataDirectoryException.class).hasMessageContaining("node.id");
@@ -191,7 +191,7 @@ class DataDirectoryIT {
     }
 
     @Test
-    void replacesSmallFilesAsAWhole() {
+    void replacesSmallFilesAtomically() {
         Path file = temporary.resolve("file");
         assertThat(AtomicFile.read(file)).isEmpty();
         AtomicFile.write(file, "a longer content".getBytes(StandardCharsets.UTF_8));
@@ -203,7 +203,7 @@ class DataDirectoryIT {
 
     /** A single wrong digit would change the node's identity, and the JDK's UUID parser also accepts truncated ids. */
     @Test
-    void anIdIsTheOneThatWasWrittenOrNone() throws IOException {
+    void corruptIdFileNeverYieldsDifferentId() throws IOException {
         String written;
         NodeId id;
         try (DataDirectory directory = DataDirectory.open(temporary)) {
@@ -214,8 +214,8 @@ class DataDirectoryIT {
         for (int at = 0; at < written.length(); at++) {
             byte[] flipped = written.getBytes(StandardCharsets.UTF_8);
             flipped[at] ^= 1;
-            assertIdOrNone(id, file, flipped);
-            assertIdOrNone(id, file, written.substring(0, at).getBytes(StandardCharsets.UTF_8));
+            assertSameIdOrRejected(id, file, flipped);
+            assertSameIdOrRejected(id, file, written.substring(0, at).getBytes(StandardCharsets.UTF_8));
         }
         Files.writeString(file, id.value() + "\n"); // The legacy format has no checksum.
         try (DataDirectory directory = DataDirectory.open(temporary)) {
@@ -223,12 +223,12 @@ class DataDirectoryIT {
         }
     }
 
-    private void assertIdOrNone(NodeId id, Path file, byte[] content) throws IOException {
+    private void assertSameIdOrRejected(NodeId id, Path file, byte[] content) throws IOException {
         Files.write(file, content);
         try (DataDirectory directory = DataDirectory.open(temporary)) {
             assertThat(directory.nodeId()).isEqualTo(id);
-        } catch (DataDirectoryException refused) {
-            assertThat(refused).hasMessageContaining(file.toString());
+        } catch (DataDirectoryException rejected) {
+            assertThat(rejected).hasMessageContaining(file.toString());
         }
     }
 }

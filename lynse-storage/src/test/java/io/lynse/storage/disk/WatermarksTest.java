@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class WatermarksTest {
 
     // Low below 1000 free bytes and full below 100. The levels recover at 1100 and 110.
-    private static final Watermarks MARKS = new Watermarks(1000, 100);
+    private static final Watermarks WATERMARKS = new Watermarks(1000, 100);
 
     static final List<Arguments> TABLE = List.of(
             arguments(DiskLevel.OK, 1000L, DiskLevel.OK),
@@ -30,18 +30,18 @@ class WatermarksTest {
 
     @ParameterizedTest(name = "{0}, {1} bytes free: {2}")
     @FieldSource("TABLE")
-    void decides(DiskLevel before, long free, DiskLevel expected) {
-        assertThat(MARKS.next(before, free)).isEqualTo(expected);
+    void computesNextLevel(DiskLevel before, long free, DiskLevel expected) {
+        assertThat(WATERMARKS.next(before, free)).isEqualTo(expected);
     }
 
     @Test
-    void whatComesMustLeaveTheHardMarkUntouched() {
-        assertThat(MARKS.fits(150, 50)).isTrue();
-        assertThat(MARKS.fits(150, 51)).isFalse();
+    void writeMustNotCrossHardWatermark() {
+        assertThat(WATERMARKS.fits(150, 50)).isTrue();
+        assertThat(WATERMARKS.fits(150, 51)).isFalse();
     }
 
     @Test
-    void defaultsFollowTheDiskUpToABound() {
+    void defaultsScaleWithDiskSizeUpToCap() {
         assertThat(Watermarks.of(1000)).isEqualTo(new Watermarks(100, 50));
         assertThat(Watermarks.of(1L << 50)).isEqualTo(new Watermarks(10L << 30, 2L << 30));
         assertThatIllegalArgumentException().isThrownBy(() -> new Watermarks(1, 2));

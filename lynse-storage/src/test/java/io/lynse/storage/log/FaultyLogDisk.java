@@ -34,7 +34,7 @@ record FaultyLogDisk(FaultyDisk disk) implements LogDisk {
     }
 
     @Override
-    public void forceDirectory() throws IOException {
+    public void syncDirectory() throws IOException {
         disk.forceDirectory();
     }
 
@@ -61,7 +61,7 @@ record FaultyLogDisk(FaultyDisk disk) implements LogDisk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             file.force();
         }
 

@@ -25,12 +25,12 @@ class LogPowerCutPropertyTest {
     }
 
     @Test
-    void theSuiteFailsOnADiskThatIgnoresForce() throws IOException {
+    void detectsDiskThatIgnoresFsync() throws IOException {
         int caught = 0;
         for (long seed = 0; seed < 20; seed++) {
             try {
-                new LogScenario(seed, new FaultyDisk().ignoringForce()).run(STEPS);
-            } catch (AssertionError | LogDamagedException loss) {
+                new LogScenario(seed, new FaultyDisk().ignoringSync()).run(STEPS);
+            } catch (AssertionError | LogCorruptedException loss) {
                 caught++;
             }
         }

@@ -45,8 +45,8 @@ final class LogScenario {
             }
             try {
                 step();
-            } catch (LogFailedException | CompletionException off) {
-                assertThat(powerMayFail).as("the log failed without a power failure: %s", off).isTrue();
+            } catch (LogFailedException | CompletionException powerFailure) {
+                assertThat(powerMayFail).as("the log failed without a power failure: %s", powerFailure).isTrue();
                 crash(disk.afterPowerCut(random));
             }
             truncating = null;
@@ -64,9 +64,9 @@ final class LogScenario {
             case 20 -> truncate();
             case 21 -> trim();
             case 22 -> model.check(log);
-            case 23 -> readFromSomewhere();
-            case 24 -> log.mark();
-            case 25 -> giveUp();
+            case 23 -> readFromRandomLsn();
+            case 24 -> log.writeMarker();
+            case 25 -> abortEntry();
             case 26 -> {
                 log.close();
                 crash(disk.afterKill());
@@ -76,7 +76,7 @@ final class LogScenario {
                 crash(disk.afterPowerCut(random));
             }
             case 28 -> crash(disk.afterKill());
-            case 29 -> restartLater();
+            case 29 -> resetLog();
             default -> appendInParts();
         }
     }
@@ -86,10 +86,10 @@ final class LogScenario {
         return WriteAheadLog.open(new FaultyLogDisk(disk), SMALL, Runnable::run, ids::nextLong);
     }
 
-    private void crash(FaultyDisk found) throws IOException {
+    private void crash(FaultyDisk crashedDisk) throws IOException {
         close();
         powerMayFail = false;
-        disk = found;
+        disk = crashedDisk;
         log = open();
         model.adoptAfterCrash(log, truncating);
         assertThat(log.firstLsn().value()).as("first LSN").isLessThanOrEqualTo(Math.min(trimmed, model.last() + 1));
@@ -117,16 +117,16 @@ final class LogScenario {
         LogModel.Entry entry = entry(random.nextInt(2_000));
         model.append(entry); // Update the model first, because the entry may survive even if the append fails.
         try (EntryAppender appender = log.begin(new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload().remaining())) {
-            ByteBuffer left = entry.payload().duplicate();
+            ByteBuffer remaining = entry.payload().duplicate();
             do {
-                int part = Math.min(left.remaining(), random.nextInt(700));
-                appender.add(left.slice(left.position(), part));
-                left.position(left.position() + part);
-            } while (left.hasRemaining());
+                int part = Math.min(remaining.remaining(), random.nextInt(700));
+                appender.add(remaining.slice(remaining.position(), part));
+                remaining.position(remaining.position() + part);
+            } while (remaining.hasRemaining());
         }
     }
 
-    private void giveUp() {
+    private void abortEntry() {
         LogModel.Entry entry = entry(1 + random.nextInt(2_000));
         try (EntryAppender appender = log.begin(new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload().remaining())) {
             appender.add(entry.payload().slice(0, random.nextInt(entry.payload().remaining())));
@@ -158,19 +158,19 @@ final class LogScenario {
     }
 
     /** Resets the log as a rebuild does, skipping entries that it never contained. */
-    private void restartLater() {
+    private void resetLog() {
         if (random.nextInt(5) > 0) return;
         long last = model.last() + random.nextInt(3);
         long epoch = model.lastEpoch();
         // A crash can happen before or after the reset, so the model must allow for both outcomes.
         while (model.last() < last) model.append(new LogModel.Entry(epoch, 1, 1, ByteBuffer.allocate(0)));
         trimmed = last + 1;
-        log.restartAfter(new Lsn(last), new Epoch(epoch));
+        log.resetAfter(new Lsn(last), new Epoch(epoch));
         model.confirm(last);
         assertThat(log.firstLsn().value()).isEqualTo(last + 1);
     }
 
-    private void readFromSomewhere() {
+    private void readFromRandomLsn() {
         long first = log.firstLsn().value();
         model.checkFrom(log, first + random.nextLong(model.last() + 2 - first));
     }

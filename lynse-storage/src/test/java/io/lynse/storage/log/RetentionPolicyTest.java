@@ -5,7 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.model.Lsn;
 import io.lynse.model.NodeId;
-import io.lynse.storage.log.Kept.Hold;
+import io.lynse.storage.log.RetainedRange.Hold;
 import io.lynse.storage.log.RetentionPolicy.SegmentBytes;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ class RetentionPolicyTest {
     /** Entries 101 to 499 in segments of 10 bytes. The checkpoint needs the entries from 400 on. */
     private static final List<SegmentBytes> LOG = List.of(segment(101), segment(200), segment(300), segment(400));
 
-    private static final Claim.Checkpoint CHECKPOINT = new Claim.Checkpoint(new Lsn(400));
+    private static final RetentionClaim.Checkpoint CHECKPOINT = new RetentionClaim.Checkpoint(new Lsn(400));
 
     /** Followers may retain three segments, and pins last one hour. */
     private static final RetentionLimits LIMITS = new RetentionLimits(30, Duration.ofHours(1));
@@ -45,41 +45,41 @@ class RetentionPolicyTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void keeps(String when, List<Claim> others, RetentionLimits limits, Claim holder, List<Claim> lapsed) {
-        Kept kept = RetentionPolicy.decide(CHECKPOINT, others, LOG, limits);
-        assertThat(kept.holds().getFirst().claim()).isEqualTo(holder);
-        assertThat(kept.from()).isEqualTo(holder.from());
-        assertThat(kept.lapsed()).extracting(Hold::claim).containsExactlyElementsOf(lapsed);
-        assertThat(kept.holds()).hasSize(1 + others.size() - lapsed.size());
+    void decidesWhatToRetain(String when, List<RetentionClaim> others, RetentionLimits limits, RetentionClaim holder, List<RetentionClaim> expired) {
+        RetainedRange retained = RetentionPolicy.decide(CHECKPOINT, others, LOG, limits);
+        assertThat(retained.holds().getFirst().claim()).isEqualTo(holder);
+        assertThat(retained.from()).isEqualTo(holder.from());
+        assertThat(retained.expired()).extracting(Hold::claim).containsExactlyElementsOf(expired);
+        assertThat(retained.holds()).hasSize(1 + others.size() - expired.size());
     }
 
     @Test
-    void tellsWhatEachCosts() {
-        Kept kept = RetentionPolicy.decide(CHECKPOINT, List.of(follower("a", 350), follower("b", 450), pin(110, 1)), LOG, LIMITS);
-        assertThat(kept.bytes()).isEqualTo(40);
-        assertThat(kept.holds()).containsExactly(
+    void reportsBytesPerClaim() {
+        RetainedRange retained = RetentionPolicy.decide(CHECKPOINT, List.of(follower("a", 350), follower("b", 450), pin(110, 1)), LOG, LIMITS);
+        assertThat(retained.bytes()).isEqualTo(40);
+        assertThat(retained.holds()).containsExactly(
                 new Hold(pin(110, 1), 40), new Hold(follower("a", 350), 20), new Hold(CHECKPOINT, 10), new Hold(follower("b", 450), 10));
-        assertThat(kept.bytesFor(Claim.Follower.class)).isEqualTo(20);
-        assertThat(kept.bytesFor(Claim.Checkpoint.class)).isEqualTo(10);
-        assertThat(RetentionPolicy.decide(CHECKPOINT, List.of(), LOG, LIMITS).bytesFor(Claim.Pin.class)).isZero();
+        assertThat(retained.bytesFor(RetentionClaim.Follower.class)).isEqualTo(20);
+        assertThat(retained.bytesFor(RetentionClaim.Checkpoint.class)).isEqualTo(10);
+        assertThat(RetentionPolicy.decide(CHECKPOINT, List.of(), LOG, LIMITS).bytesFor(RetentionClaim.Pin.class)).isZero();
     }
 
     @Test
-    void aCheckpointMayNeedWhatIsGone() { // This happens if a collection cannot be opened. The remaining log is retained for it.
-        Kept kept = RetentionPolicy.decide(new Claim.Checkpoint(new Lsn(5)), List.of(follower("a", 350)), LOG, LIMITS);
-        assertThat(kept.from()).isEqualTo(new Lsn(5));
-        assertThat(kept.bytesFor(Claim.Checkpoint.class)).isEqualTo(40);
+    void checkpointClaimMayPrecedeLogStart() { // This happens if a collection cannot be opened. The remaining log is retained for it.
+        RetainedRange retained = RetentionPolicy.decide(new RetentionClaim.Checkpoint(new Lsn(5)), List.of(follower("a", 350)), LOG, LIMITS);
+        assertThat(retained.from()).isEqualTo(new Lsn(5));
+        assertThat(retained.bytesFor(RetentionClaim.Checkpoint.class)).isEqualTo(40);
     }
 
     private static SegmentBytes segment(long first) {
         return new SegmentBytes(new Lsn(first), 10);
     }
 
-    private static Claim follower(String member, long from) {
-        return new Claim.Follower(new NodeId(member), new Lsn(from));
+    private static RetentionClaim follower(String member, long from) {
+        return new RetentionClaim.Follower(new NodeId(member), new Lsn(from));
     }
 
-    private static Claim pin(long from, long minutes) {
-        return new Claim.Pin("backup", "test", new Lsn(from), Duration.ofMinutes(minutes));
+    private static RetentionClaim pin(long from, long minutes) {
+        return new RetentionClaim.Pin("backup", "test", new Lsn(from), Duration.ofMinutes(minutes));
     }
 }

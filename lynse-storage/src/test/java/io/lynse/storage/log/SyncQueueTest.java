@@ -12,7 +12,7 @@ class SyncQueueTest {
     private final SyncQueue queue = new SyncQueue();
 
     @Test
-    void givesThoseThatAreReachedInOrder() {
+    void returnsDurableWaitersInOrder() {
         List<CompletableFuture<Lsn>> futures = List.of(queue.add(9), queue.add(3), queue.add(20), queue.add(3));
         assertThat(queue.takeUpTo(2)).isEmpty();
         assertThat(queue.takeUpTo(19)).extracting(SyncQueue.Waiter::lsn).containsExactly(3L, 3L, 9L);
@@ -21,7 +21,7 @@ class SyncQueueTest {
     }
 
     @Test
-    void givesBackThoseWhoseEntriesAreCut() {
+    void returnsWaitersForTruncatedEntries() {
         assertThat(List.of(queue.add(1), queue.add(5), queue.add(6))).hasSize(3);
         assertThat(queue.takeFrom(5)).extracting(SyncQueue.Waiter::lsn).containsExactlyInAnyOrder(5L, 6L);
         assertThat(queue.takeUpTo(100)).extracting(SyncQueue.Waiter::lsn).containsExactly(1L);

@@ -29,7 +29,7 @@ class WriteAheadLogIT {
     Path directory;
 
     @Test
-    void everythingThatManyWritersSyncedIsThere() throws Exception {
+    void recoversEntriesOfConcurrentWriters() throws Exception {
         Map<Long, byte[]> written = new ConcurrentHashMap<>();
         try (var log = WriteAheadLog.open(directory, LogSettings.DEFAULT.withSegmentBytes(2 << 20));
                 var writers = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -66,7 +66,7 @@ class WriteAheadLogIT {
 
     @Test
     void readersFollowWritersAcrossSegments() throws Exception {
-        var settings = new LogSettings(64 << 10, 1 << 10, 64 << 10, LogSettings.DEFAULT.markAfter());
+        var settings = new LogSettings(64 << 10, 1 << 10, 64 << 10, LogSettings.DEFAULT.markerDelay());
         var stop = new AtomicBoolean();
         try (var log = WriteAheadLog.open(directory, settings); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var readers = new ArrayList<Future<Long>>();
@@ -101,7 +101,7 @@ class WriteAheadLogIT {
     }
 
     @Test
-    void interruptedCallersHarmNobody() {
+    void interruptedCallerDoesNotBreakLog() {
         try (var log = WriteAheadLog.open(directory, LogSettings.DEFAULT)) {
             Thread.currentThread().interrupt();
             Lsn lsn = log.append(new Epoch(1), 1, 1, payload(1));

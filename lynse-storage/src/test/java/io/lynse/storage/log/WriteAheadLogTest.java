@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the log's guarantees on a healthy disk. */
-class WriteAheadLogTest extends LogOnFaultyDisk {
+class WriteAheadLogTest extends FaultyDiskLogFixture {
 
     @Test
     void numbersEntriesFromOneWithoutGaps() {
@@ -23,7 +23,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void leavesTheCallersBufferAsItWas() {
+    void doesNotModifyCallersBuffer() {
         ByteBuffer payload = ByteBuffer.allocateDirect(40).position(7).limit(30);
         assertThat(log.append(ONE, 1, 1, payload)).isEqualTo(new Lsn(1));
         assertThat(payload.position()).isEqualTo(7);
@@ -32,7 +32,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void anEntryLargerThanASegmentSpansThem() {
+    void largeEntrySpansSegments() {
         var payload = new byte[20_000];
         new Random(5).nextBytes(payload);
         log.append(ONE, 3, 65_535, ByteBuffer.wrap(payload));
@@ -44,7 +44,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aReaderSeesWhatIsAppendedLaterAndBeforeItIsDurable() {
+    void readerSeesNewEntriesBeforeTheyAreDurable() {
         try (LogReader reader = log.read(new Lsn(1))) {
             assertThat(reader.next()).isNull();
             append(ONE, 10);
@@ -57,7 +57,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void framesShowTheProgressInsideAnEntry() {
+    void readsFramesOfIncompleteEntry() {
         try (LogReader reader = log.read(new Lsn(1)); EntryAppender entry = log.begin(ONE, 1, 1, 600)) {
             entry.add(ByteBuffer.allocate(256));
             assertThat(reader.next()).as("an incomplete entry is not returned").isNull();
@@ -72,7 +72,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void anEntryGivenUpNeverWas() {
+    void abortedEntryLeavesNoTrace() {
         append(ONE, 10);
         try (EntryAppender entry = log.begin(ONE, 1, 1, 600)) {
             entry.add(ByteBuffer.allocate(500));
@@ -84,10 +84,10 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void truncationRemovesATailForGood() {
+    void truncationSurvivesRestart() {
         for (int i = 1; i <= 60; i++) append(new Epoch(1 + i / 20), 100 + i);
         log.sync(new Lsn(60)).join();
-        log.mark(); // The truncated entries are recorded as durable, but their absence must not look like corruption.
+        log.writeMarker(); // The truncated entries are recorded as durable, but their absence must not look like corruption.
         log.truncateFrom(new Lsn(25));
         assertThat(log.lastLsn()).isEqualTo(new Lsn(24));
         assertThat(log.durableLsn()).isEqualTo(new Lsn(24));
@@ -100,7 +100,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aReaderThatPassedATruncationIsTold() {
+    void readerPastTruncationPointFails() {
         append(ONE, 10);
         append(ONE, 10);
         try (LogReader reader = log.read(new Lsn(2))) {
@@ -114,7 +114,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aReaderGoesOnWithWhatReplacedATruncatedTail() {
+    void readerContinuesWithEntriesAppendedAfterTruncation() {
         for (int i = 0; i < 10; i++) append(ONE, 50);
         try (LogReader reader = log.read(new Lsn(1))) {
             for (int i = 0; i < 4; i++) assertThat(reader.next()).isNotNull();
@@ -126,22 +126,22 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aReaderWhoseFileIsCutAwayUnderItsHandsIsToldOfTheCut() {
+    void readerReportsConcurrentTruncation() {
         for (int i = 0; i < 100; i++) append(ONE, 200);
         log.sync(new Lsn(100)).join();
         try (LogReader reader = log.read(new Lsn(80))) {
-            atTheNextOpen(() -> log.truncateFrom(new Lsn(30)));
+            beforeNextOpen(() -> log.truncateFrom(new Lsn(30)));
             assertThatThrownBy(reader::next).as("a truncation is not reported as a trim").isInstanceOf(IllegalStateException.class);
         }
         assertThat(log.lastLsn()).isEqualTo(new Lsn(29));
     }
 
     @Test
-    void aReaderWhoseFileIsTrimmedUnderItsHandsIsToldSo() {
+    void readerReportsConcurrentTrim() {
         for (int i = 0; i < 100; i++) append(ONE, 200);
         log.sync(new Lsn(100)).join();
         try (LogReader reader = log.read(new Lsn(10))) {
-            atTheNextOpen(() -> log.retention().trimTo(new Lsn(90), RetentionLimits.DEFAULT));
+            beforeNextOpen(() -> log.retention().trimTo(new Lsn(90), RetentionLimits.DEFAULT));
             assertThatThrownBy(reader::next).isInstanceOf(LogTrimmedException.class);
         }
     }
@@ -150,11 +150,11 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     void trimmingDropsWholeSegments() {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
-        try (LogReader behind = log.read(new Lsn(1))) {
-            assertThat(behind.next()).isNotNull();
+        try (LogReader laggingReader = log.read(new Lsn(1))) {
+            assertThat(laggingReader.next()).isNotNull();
             log.retention().trimTo(new Lsn(150), RetentionLimits.DEFAULT);
             assertThat(log.firstLsn().value()).isBetween(100L, 150L);
-            assertThatThrownBy(() -> drain(behind)).isInstanceOf(LogTrimmedException.class);
+            assertThatThrownBy(() -> drain(laggingReader)).isInstanceOf(LogTrimmedException.class);
         }
         assertThatThrownBy(() -> log.read(new Lsn(5))).isInstanceOf(LogTrimmedException.class).hasMessageContaining("entry 5 has been trimmed");
         Lsn first = log.firstLsn();
@@ -165,7 +165,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aLogTrimmedToItsEndKeepsItsNumbers() {
+    void fullyTrimmedLogKeepsLsnSequence() {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
         log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT);
@@ -176,12 +176,12 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aRestartedLogGoesOnBehindWhatItWasToldAndForgetsTheRest() {
+    void resetDiscardsEntriesAndContinuesAfterGivenLsn() {
         for (int i = 0; i < 100; i++) append(ONE, 200);
         CompletableFuture<Lsn> waiting = log.sync(new Lsn(100));
         waiting.join();
         try (LogReader reader = log.read(new Lsn(50))) {
-            log.restartAfter(new Lsn(70), new Epoch(4));
+            log.resetAfter(new Lsn(70), new Epoch(4));
             assertThatThrownBy(reader::next).isInstanceOf(IllegalStateException.class);
         }
         for (int round = 0; round < 2; round++) {
@@ -197,7 +197,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void refusesWhatCannotBe() {
+    void rejectsInvalidArguments() {
         append(new Epoch(5), 1);
         assertThatThrownBy(() -> append(new Epoch(4), 1)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("epoch 4");
         assertThatThrownBy(() -> log.append(new Epoch(5), 0, 1, ByteBuffer.allocate(1))).isInstanceOf(IllegalArgumentException.class);
@@ -208,7 +208,7 @@ class WriteAheadLogTest extends LogOnFaultyDisk {
     }
 
     @Test
-    void aClosedLogSaysSo() {
+    void closedLogRejectsAppends() {
         append(ONE, 1);
         log.close();
         assertThatThrownBy(() -> append(ONE, 1)).isInstanceOf(IllegalStateException.class).hasMessageContaining("closed");

@@ -17,9 +17,9 @@ public sealed interface Change {
 
     record Truncate(Path path, long bytes) implements Change {}
 
-    record Force(Path path) implements Change {}
+    record Sync(Path path) implements Change {}
 
-    record ForceDirectory(Path path) implements Change {}
+    record SyncDirectory(Path path) implements Change {}
 
     /** Renames a file, replacing any existing target. */
     record Rename(Path path, Path to) implements Change {}

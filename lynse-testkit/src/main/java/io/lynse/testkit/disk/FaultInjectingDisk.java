@@ -8,9 +8,9 @@ import java.util.function.Predicate;
  * A disk that injects faults: power loss at a chosen change, a full disk, and an fsync that silently does nothing.
  *
  * <p>This class decides when a fault occurs. A subclass stores the data and computes what survives a power loss:
- * {@link UnforcedDisk} for a real directory tree, {@link FaultyDisk} for one directory in memory. Thread-safe.
+ * {@link PowerFailureDisk} for a real directory tree, {@link FaultyDisk} for one directory in memory. Thread-safe.
  */
-public abstract sealed class FaultInjectingDisk permits FaultyDisk, UnforcedDisk {
+public abstract sealed class FaultInjectingDisk permits FaultyDisk, PowerFailureDisk {
 
     private final int sectorBytes;
     private Predicate<Change> effectiveFsyncs;

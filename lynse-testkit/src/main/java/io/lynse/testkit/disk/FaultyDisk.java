@@ -20,71 +20,71 @@ public final class FaultyDisk extends FaultInjectingDisk {
     private static final int SECTOR = 32;
 
     private static final class Content {
-        byte[] now = new byte[0];
-        byte[] forced = new byte[0];
+        byte[] current = new byte[0];
+        byte[] synced = new byte[0];
         /** The sectors that the next fsync writes. */
         BitSet dirty = new BitSet();
 
         Content copy() {
             var copy = new Content();
-            copy.now = now.clone();
-            copy.forced = forced.clone();
+            copy.current = current.clone();
+            copy.synced = synced.clone();
             copy.dirty = (BitSet) dirty.clone();
             return copy;
         }
 
-        void changed(int from, int to) {
+        void markDirty(int from, int to) {
             dirty.set(from / SECTOR, (to + SECTOR - 1) / SECTOR);
         }
 
-        void force() {
-            forced = Arrays.copyOf(forced, now.length);
-            dirty.stream().map(sector -> sector * SECTOR).filter(from -> from < now.length)
-                    .forEach(from -> System.arraycopy(now, from, forced, from, Math.min(SECTOR, now.length - from)));
+        void sync() {
+            synced = Arrays.copyOf(synced, current.length);
+            dirty.stream().map(sector -> sector * SECTOR).filter(from -> from < current.length)
+                    .forEach(from -> System.arraycopy(current, from, synced, from, Math.min(SECTOR, current.length - from)));
             dirty.clear();
         }
     }
 
     /** A directory change, applied to the map from file names to inode numbers. */
-    private interface NameChange {
+    private interface DirectoryChange {
         void apply(Map<String, Integer> names);
     }
 
     private final Map<Integer, Content> contents = new HashMap<>();
     private final Map<String, Integer> names = new TreeMap<>();
-    private final Map<String, Integer> forcedNames = new TreeMap<>();
-    private final List<NameChange> unforced = new ArrayList<>();
+    private final Map<String, Integer> syncedNames = new TreeMap<>();
+    private final List<DirectoryChange> unsyncedChanges = new ArrayList<>();
     private int created;
-    private boolean failNextForce;
+    private boolean failNextSync;
     private volatile Runnable beforeOpen = () -> {};
-    private volatile Runnable beforeForce = () -> {};
+    private volatile Runnable beforeSync = () -> {};
 
     public FaultyDisk() {
         super(SECTOR, _ -> true);
     }
 
     /** Makes fsync report success without making any data durable. */
-    public FaultyDisk ignoringForce() {
-        setEffectiveFsyncs(change -> !(change instanceof Change.Force));
+    public FaultyDisk ignoringSync() {
+        setEffectiveFsyncs(change -> !(change instanceof Change.Sync));
         return this;
     }
 
-    public synchronized void failNextForce() {
-        failNextForce = true;
+    public synchronized void failNextSync() {
+        failNextSync = true;
     }
 
     /** Returns a possible state of this disk after a power failure. */
     public synchronized FaultyDisk afterPowerCut(Random random) {
         var disk = new FaultyDisk();
-        disk.names.putAll(forcedNames);
-        for (NameChange change : unforced.subList(0, random.nextInt(unforced.size() + 1))) change.apply(disk.names);
-        disk.forcedNames.putAll(disk.names);
-        int fate = random.nextInt(4);
+        disk.names.putAll(syncedNames);
+        for (DirectoryChange change : unsyncedChanges.subList(0, random.nextInt(unsyncedChanges.size() + 1))) change.apply(disk.names);
+        disk.syncedNames.putAll(disk.names);
+        int lossMode = random.nextInt(4);
         for (int number : disk.names.values()) {
-            var left = new Content();
-            left.now = survivor(Objects.requireNonNull(contents.get(number)), fate, random);
-            left.forced = left.now.clone();
-            disk.contents.put(number, left);
+            var survived = new Content();
+            survived.current = survivingBytes(Objects.requireNonNull(contents.get(number)), lossMode, random);
+            survived.synced = survived.current.clone();
+            disk.contents.put(number, survived);
         }
         disk.created = created;
         disk.setEffectiveFsyncs(effectiveFsyncs());
@@ -95,40 +95,40 @@ public final class FaultyDisk extends FaultInjectingDisk {
     public synchronized FaultyDisk afterKill() {
         var disk = new FaultyDisk();
         disk.names.putAll(names);
-        disk.forcedNames.putAll(forcedNames);
-        disk.unforced.addAll(unforced);
+        disk.syncedNames.putAll(syncedNames);
+        disk.unsyncedChanges.addAll(unsyncedChanges);
         contents.forEach((number, content) -> disk.contents.put(number, content.copy()));
         disk.created = created;
         disk.setEffectiveFsyncs(effectiveFsyncs());
         return disk;
     }
 
-    private byte[] survivor(Content content, int fate, Random random) {
-        return switch (fate) {
-            case 0 -> content.now.clone(); // All writes reached the disk.
-            case 1 -> content.forced.clone(); // No unsynced write reached the disk.
-            default -> mixture(content, fate == 2 ? 0.5 : 0.05, random);
+    private byte[] survivingBytes(Content content, int lossMode, Random random) {
+        return switch (lossMode) {
+            case 0 -> content.current.clone(); // All writes reached the disk.
+            case 1 -> content.synced.clone(); // No unsynced write reached the disk.
+            default -> loseSectors(content, lossMode == 2 ? 0.5 : 0.05, random);
         };
     }
 
-    private byte[] mixture(Content content, double lost, Random random) {
-        byte[] bytes = content.now.clone();
-        revertSectors(bytes, content.forced, lost, random);
+    private byte[] loseSectors(Content content, double lossProbability, Random random) {
+        byte[] bytes = content.current.clone();
+        revertSectors(bytes, content.synced, lossProbability, random);
         return bytes;
     }
 
     public synchronized void flip(String name, int offset, int mask) {
-        content(name).now[offset] ^= (byte) mask;
-        content(name).changed(offset, offset + 1);
+        content(name).current[offset] ^= (byte) mask;
+        content(name).markDirty(offset, offset + 1);
     }
 
     public synchronized void shorten(String name, int bytes) {
         Content content = content(name);
-        content.now = Arrays.copyOf(content.now, bytes);
+        content.current = Arrays.copyOf(content.current, bytes);
     }
 
     public synchronized byte[] bytes(String name) {
-        return content(name).now.clone();
+        return content(name).current.clone();
     }
 
     private Content content(String name) {
@@ -137,10 +137,10 @@ public final class FaultyDisk extends FaultInjectingDisk {
         return Objects.requireNonNull(contents.get(number));
     }
 
-    private void changeName(Change described, NameChange change) throws IOException {
+    private void changeName(Change described, DirectoryChange change) throws IOException {
         admit(described);
         change.apply(names);
-        unforced.add(change);
+        unsyncedChanges.add(change);
     }
 
     public synchronized List<String> list() {
@@ -159,16 +159,16 @@ public final class FaultyDisk extends FaultInjectingDisk {
         beforeOpen = hook;
     }
 
-    public void beforeForce(Runnable hook) {
-        beforeForce = hook;
+    public void beforeSync(Runnable hook) {
+        beforeSync = hook;
     }
 
     public MemoryFile open(String name) throws IOException {
         beforeOpen.run();
-        return opened(name);
+        return openFile(name);
     }
 
-    private synchronized MemoryFile opened(String name) throws IOException {
+    private synchronized MemoryFile openFile(String name) throws IOException {
         if (!names.containsKey(name)) throw new FileNotFoundException(name);
         return new MemoryFile(pathOf(name), content(name));
     }
@@ -187,10 +187,10 @@ public final class FaultyDisk extends FaultInjectingDisk {
     }
 
     public synchronized void forceDirectory() throws IOException {
-        admit(new Change.ForceDirectory(pathOf("")));
-        unforced.clear();
-        forcedNames.clear();
-        forcedNames.putAll(names);
+        admit(new Change.SyncDirectory(pathOf("")));
+        unsyncedChanges.clear();
+        syncedNames.clear();
+        syncedNames.putAll(names);
     }
 
     public String path(String name) {
@@ -214,14 +214,14 @@ public final class FaultyDisk extends FaultInjectingDisk {
 
         public long size() {
             synchronized (FaultyDisk.this) {
-                return content.now.length;
+                return content.current.length;
             }
         }
 
         public void read(ByteBuffer into, long position) {
             synchronized (FaultyDisk.this) {
-                int length = Math.min(into.remaining(), content.now.length - (int) position);
-                if (length > 0) into.put(content.now, (int) position, length);
+                int length = Math.min(into.remaining(), content.current.length - (int) position);
+                if (length > 0) into.put(content.current, (int) position, length);
             }
         }
 
@@ -229,25 +229,25 @@ public final class FaultyDisk extends FaultInjectingDisk {
             synchronized (FaultyDisk.this) {
                 var write = new Change.Write(path, position, from.asReadOnlyBuffer());
                 admit(write);
-                checkSpace(write, content.now.length);
+                checkSpace(write, content.current.length);
                 int end = (int) position + from.remaining();
-                if (end > content.now.length) content.now = Arrays.copyOf(content.now, end);
-                from.get(content.now, (int) position, from.remaining());
-                content.changed((int) position, end);
+                if (end > content.current.length) content.current = Arrays.copyOf(content.current, end);
+                from.get(content.current, (int) position, from.remaining());
+                content.markDirty((int) position, end);
             }
         }
 
         public void force() throws IOException {
-            beforeForce.run();
+            beforeSync.run();
             synchronized (FaultyDisk.this) {
-                var fsync = new Change.Force(path);
+                var fsync = new Change.Sync(path);
                 admit(fsync);
-                if (failNextForce) {
-                    failNextForce = false;
+                if (failNextSync) {
+                    failNextSync = false;
                     content.dirty.clear(); // As on Linux, the data stays in the page cache but no later fsync writes it.
                     throw new IOException("the disk reported an error");
                 }
-                if (effectiveFsyncs().test(fsync)) content.force();
+                if (effectiveFsyncs().test(fsync)) content.sync();
             }
         }
     }

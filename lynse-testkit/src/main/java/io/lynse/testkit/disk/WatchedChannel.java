@@ -27,14 +27,14 @@ final class WatchedChannel extends FileChannel {
         this.directory = directory;
     }
 
-    void renamed(Path from, Path to) {
+    void onRename(Path from, Path to) {
         if (path.equals(from)) path = to;
     }
 
     @Override
     public int write(ByteBuffer from) throws IOException {
         int bytes = from.remaining();
-        provider.make(new Change.Write(path, real.position(), from.asReadOnlyBuffer()), () -> {
+        provider.perform(new Change.Write(path, real.position(), from.asReadOnlyBuffer()), () -> {
             while (from.hasRemaining()) real.write(from);
         });
         return bytes;
@@ -43,7 +43,7 @@ final class WatchedChannel extends FileChannel {
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
         int bytes = from.remaining();
-        provider.make(new Change.Write(path, position, from.asReadOnlyBuffer()), () -> {
+        provider.perform(new Change.Write(path, position, from.asReadOnlyBuffer()), () -> {
             long at = position;
             while (from.hasRemaining()) at += real.write(from, at);
         });
@@ -60,12 +60,12 @@ final class WatchedChannel extends FileChannel {
     @Override
     public void force(boolean metadata) throws IOException {
         // No real fsync is needed. The page cache survives a process crash, and the watcher decides what survives a power failure.
-        provider.make(directory ? new Change.ForceDirectory(path) : new Change.Force(path), () -> {});
+        provider.perform(directory ? new Change.SyncDirectory(path) : new Change.Sync(path), () -> {});
     }
 
     @Override
     public FileChannel truncate(long bytes) throws IOException {
-        provider.make(new Change.Truncate(path, bytes), () -> real.truncate(bytes));
+        provider.perform(new Change.Truncate(path, bytes), () -> real.truncate(bytes));
         return this;
     }
 
@@ -112,13 +112,13 @@ final class WatchedChannel extends FileChannel {
 
     @Override
     public MappedByteBuffer map(MapMode mode, long position, long size) throws IOException {
-        readOnly(mode);
+        requireReadOnly(mode);
         return real.map(mode, position, size);
     }
 
     @Override
     public MemorySegment map(MapMode mode, long offset, long size, Arena arena) throws IOException {
-        readOnly(mode);
+        requireReadOnly(mode);
         return real.map(mode, offset, size, arena);
     }
 
@@ -134,11 +134,11 @@ final class WatchedChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() throws IOException {
-        provider.closed(this);
+        provider.onClose(this);
         real.close();
     }
 
-    private static void readOnly(MapMode mode) {
+    private static void requireReadOnly(MapMode mode) {
         if (mode != MapMode.READ_ONLY) throw new UnsupportedOperationException("a writable mapping would bypass the watcher");
     }
 }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** Wraps a real path for the watched file system. Lucene unwraps it to memory-map a file, which changes nothing on disk. */
 final class WatchedPath implements Path, Unwrappable<Path> {
 
-    private final WatchedFiles files;
+    private final WatchedFileSystem files;
     private final Path real;
 
-    WatchedPath(WatchedFiles files, Path real) {
+    WatchedPath(WatchedFileSystem files, Path real) {
         this.files = files;
         this.real = real;
     }

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 /** Routes all changes through the watcher. Reads go directly to the real file system. */
 final class WatchedProvider extends FileSystemProvider {
 
-    private final WatchedFiles files;
+    private final WatchedFileSystem files;
     private final DiskWatcher watcher;
     private final Set<WatchedChannel> open = ConcurrentHashMap.newKeySet();
 
-    WatchedProvider(WatchedFiles files, DiskWatcher watcher) {
+    WatchedProvider(WatchedFileSystem files, DiskWatcher watcher) {
         this.files = files;
         this.watcher = watcher;
     }
@@ -45,7 +45,7 @@ final class WatchedProvider extends FileSystemProvider {
         void run() throws IOException;
     }
 
-    void make(Change change, Call call) throws IOException {
+    void perform(Change change, Call call) throws IOException {
         if (watcher.before(change)) call.run();
         watcher.after(change);
     }
@@ -61,21 +61,21 @@ final class WatchedProvider extends FileSystemProvider {
     @Override
     public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
         Path real = real(path);
-        if (Files.isDirectory(real)) return opened(FileChannel.open(real, options, attributes), real, true);
+        if (Files.isDirectory(real)) return track(FileChannel.open(real, options, attributes), real, true);
         boolean exists = Files.exists(real);
         boolean creates = options.contains(CREATE_NEW) || options.contains(CREATE) && !exists;
-        if (creates && !exists) make(new Change.Create(real), () -> {});
-        if (exists && options.contains(TRUNCATE_EXISTING) && options.contains(WRITE)) make(new Change.Truncate(real, 0), () -> {});
-        return opened(FileChannel.open(real, options, attributes), real, false);
+        if (creates && !exists) perform(new Change.Create(real), () -> {});
+        if (exists && options.contains(TRUNCATE_EXISTING) && options.contains(WRITE)) perform(new Change.Truncate(real, 0), () -> {});
+        return track(FileChannel.open(real, options, attributes), real, false);
     }
 
-    private WatchedChannel opened(FileChannel real, Path path, boolean directory) {
+    private WatchedChannel track(FileChannel real, Path path, boolean directory) {
         var channel = new WatchedChannel(this, real, path, directory);
         open.add(channel);
         return channel;
     }
 
-    void closed(WatchedChannel channel) {
+    void onClose(WatchedChannel channel) {
         open.remove(channel);
     }
 
@@ -115,15 +115,15 @@ final class WatchedProvider extends FileSystemProvider {
     public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
         Path real = real(directory);
         if (Files.exists(real)) Files.createDirectory(real, attributes); // Throws FileAlreadyExistsException.
-        make(new Change.MakeDirectory(real), () -> Files.createDirectory(real, attributes));
+        perform(new Change.MakeDirectory(real), () -> Files.createDirectory(real, attributes));
     }
 
     @Override
     public void delete(Path path) throws IOException {
         Path real = real(path);
         if (!Files.exists(real)) Files.delete(real);
-        else if (Files.isDirectory(real)) make(new Change.DeleteDirectory(real), () -> Files.delete(real));
-        else make(new Change.Delete(real), () -> Files.delete(real));
+        else if (Files.isDirectory(real)) perform(new Change.DeleteDirectory(real), () -> Files.delete(real));
+        else perform(new Change.Delete(real), () -> Files.delete(real));
     }
 
     @Override
@@ -133,9 +133,9 @@ final class WatchedProvider extends FileSystemProvider {
 
     @Override
     public void move(Path from, Path to, CopyOption... options) throws IOException {
-        make(new Change.Rename(real(from), real(to)), () -> {
+        perform(new Change.Rename(real(from), real(to)), () -> {
             Files.move(real(from), real(to), options);
-            open.forEach(channel -> channel.renamed(real(from), real(to)));
+            open.forEach(channel -> channel.onRename(real(from), real(to)));
         });
     }
 

@@ -34,9 +34,9 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
     public static final JsonMapper JSON = JsonMapper.shared();
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
-    private static final HttpClient CLIENT = clients().build();
+    private static final HttpClient CLIENT = clientBuilder().build();
 
-    private static HttpClient.Builder clients() {
+    private static HttpClient.Builder clientBuilder() {
         return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
     }
 
@@ -52,12 +52,12 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         return new Api(base, key, timeout, client);
     }
 
-    public Api withTimeout(Duration longest) {
-        return new Api(base, apiKey, longest, client);
+    public Api withTimeout(Duration newTimeout) {
+        return new Api(base, apiKey, newTimeout, client);
     }
 
     public Api trusting(SSLContext certificates) {
-        return new Api(base, apiKey, timeout, clients().sslContext(certificates).build());
+        return new Api(base, apiKey, timeout, clientBuilder().sslContext(certificates).build());
     }
 
     public ApiResponse get(String path) throws IOException {
@@ -97,35 +97,35 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
     }
 
     /** Posts a request and returns the size of the response in bytes, without keeping the response in memory. */
-    public long count(String path, Map<String, ?> body) throws IOException {
+    public long responseSize(String path, Map<String, ?> body) throws IOException {
         var response = send("POST", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofString(JSON.writeValueAsString(body)), BodyHandlers.ofInputStream());
-        try (InputStream answer = response.body()) {
+        try (InputStream stream = response.body()) {
             if (response.statusCode() != 200) throw new AssertionError(path + " returned " + response.statusCode());
-            return answer.transferTo(OutputStream.nullOutputStream());
+            return stream.transferTo(OutputStream.nullOutputStream());
         }
     }
 
-    private <T> HttpResponse<T> send(String method, String path, Map<String, String> headers, BodyPublisher body, BodyHandler<T> answer) throws IOException {
+    private <T> HttpResponse<T> send(String method, String path, Map<String, String> headers, BodyPublisher body, BodyHandler<T> handler) throws IOException {
         var request = HttpRequest.newBuilder(URI.create(base + path)).timeout(timeout);
         headers.forEach(request::header);
         if (!apiKey.isEmpty()) request.header("Authorization", "Bearer " + apiKey);
         request.method(method, body);
         try {
-            return client.send(request.build(), answer);
+            return client.send(request.build(), handler);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
         }
     }
 
-    /** Like {@link #call}, for idempotent metadata changes. Retries while the outcome is {@linkplain ApiResponse#undecided unknown}. */
-    public JsonNode decided(String path, Map<String, ?> body) {
-        return settled(path, body).orFail(path).params();
+    /** Like {@link #call}, for idempotent metadata changes. Retries while the outcome is {@linkplain ApiResponse#isMetadataUnavailable unknown}. */
+    public JsonNode callWithRetry(String path, Map<String, ?> body) {
+        return postWithRetry(path, body).orFail(path).params();
     }
 
-    /** Like {@link #post}, for idempotent requests. Retries while the outcome is {@linkplain ApiResponse#undecided unknown}. */
-    public ApiResponse settled(String path, Map<String, ?> body) {
-        return await().atMost(Duration.ofSeconds(120)).pollDelay(Duration.ZERO).until(() -> post(path, body), answer -> !answer.undecided());
+    /** Like {@link #post}, for idempotent requests. Retries while the outcome is {@linkplain ApiResponse#isMetadataUnavailable unknown}. */
+    public ApiResponse postWithRetry(String path, Map<String, ?> body) {
+        return await().atMost(Duration.ofSeconds(120)).pollDelay(Duration.ZERO).until(() -> post(path, body), response -> !response.isMetadataUnavailable());
     }
 
     /** Returns a coordinator's {@code /cluster_info}, without the bucket tables. */

@@ -25,12 +25,12 @@ public record ApiResponse(int status, HttpHeaders headers, byte[] body) {
     }
 
     /** Returns whether the request failed only because the metadata or the leading coordinator was briefly unavailable. Such a request can be retried. */
-    public boolean undecided() {
+    public boolean isMetadataUnavailable() {
         return (status == 503 || status == 504) && (error().contains("the cluster's metadata") || error().contains("no active coordinator leader"));
     }
 
-    public ApiResponse orFail(String what) {
-        if (status != 200) throw new AssertionError(what + " returned " + status + " " + text());
+    public ApiResponse orFail(String description) {
+        if (status != 200) throw new AssertionError(description + " returned " + status + " " + text());
         return this;
     }
 

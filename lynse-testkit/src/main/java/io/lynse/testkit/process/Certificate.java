@@ -16,19 +16,19 @@ public record Certificate(Path certificate, Path privateKey) {
     private static final String ALIAS = "node";
 
     /** Generates a certificate with the JDK's keytool. */
-    public static Certificate make(Path folder, String name) throws IOException {
-        Path store = folder.resolve(name + ".p12");
+    public static Certificate generate(Path directory, String name) throws IOException {
+        Path store = directory.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", ALIAS, "-keyalg", "EC", "-groupname", "secp256r1",
                 "-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1", "-validity", "2", "-keystore", store.toString(), "-storepass", new String(PASSWORD))
                 .redirectErrorStream(true).start();
-        String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!Files.exists(store)) throw new IOException("keytool failed to create a certificate: " + said);
+        String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!Files.exists(store)) throw new IOException("keytool failed to create a certificate: " + output);
         try {
             KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD);
             return new Certificate(
-                    write(folder.resolve(name + ".crt"), "CERTIFICATE", keys.getCertificate(ALIAS).getEncoded()),
-                    write(folder.resolve(name + ".key"), "PRIVATE KEY", keys.getKey(ALIAS, PASSWORD).getEncoded()));
+                    write(directory.resolve(name + ".crt"), "CERTIFICATE", keys.getCertificate(ALIAS).getEncoded()),
+                    write(directory.resolve(name + ".key"), "PRIVATE KEY", keys.getKey(ALIAS, PASSWORD).getEncoded()));
         } catch (GeneralSecurityException unreadable) {
             throw new IOException("cannot read the key store that keytool created", unreadable);
         }
@@ -42,7 +42,7 @@ public record Certificate(Path certificate, Path privateKey) {
     /** Returns the environment of a process that presents this certificate and trusts only {@code authority}. */
     public Map<String, String> environment(Certificate authority) {
         return Map.of(
-                "LYNSE_JAVA_OPTS", LynseProcess.SHORT_LIVED, "LYNSE_TLS_CERTIFICATE", certificate.toString(), "LYNSE_TLS_PRIVATE_KEY", privateKey.toString(),
+                "LYNSE_JAVA_OPTS", LynseProcess.FAST_START_OPTIONS, "LYNSE_TLS_CERTIFICATE", certificate.toString(), "LYNSE_TLS_PRIVATE_KEY", privateKey.toString(),
                 "LYNSE_TLS_AUTHORITY", authority.certificate.toString());
     }
 }

@@ -26,29 +26,29 @@ import java.util.stream.IntStream;
  */
 public final class Cluster implements AutoCloseable {
 
-    private static final Duration SERVES_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration WRITABLE_TIMEOUT = Duration.ofSeconds(120);
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, Node> nodesByName = new LinkedHashMap<>();
     private final List<List<String>> groups;
     private final List<String> coordinatorNames;
 
     /** @param nodes shard nodes first, then coordinators */
-    Cluster(Path folder, List<Node> nodes, List<List<String>> groups, List<String> coordinatorNames) {
-        this.folder = folder;
+    Cluster(Path directory, List<Node> nodes, List<List<String>> groups, List<String> coordinatorNames) {
+        this.directory = directory;
         this.groups = List.copyOf(groups);
         this.coordinatorNames = new ArrayList<>(coordinatorNames);
         nodes.forEach(this::add);
     }
 
-    /** Returns a builder for a cluster in the {@linkplain Repository#freshFolder fresh folder} with this name. */
+    /** Returns a builder for a cluster in the {@linkplain Repository#freshDirectory fresh folder} with this name. */
     public static ClusterBuilder builder(String folderName) throws IOException {
-        return builder(Repository.freshFolder(folderName));
+        return builder(Repository.freshDirectory(folderName));
     }
 
     /** Returns a builder for a cluster in an existing folder. */
-    public static ClusterBuilder builder(Path folder) {
-        return new ClusterBuilder(folder);
+    public static ClusterBuilder builder(Path directory) {
+        return new ClusterBuilder(directory);
     }
 
     /** Starts all processes and returns without waiting for them. */
@@ -79,10 +79,10 @@ public final class Cluster implements AutoCloseable {
 
     /** Retries a write until it succeeds. It has enough rows to reach every group. */
     private Cluster awaitWritable() {
-        await().atMost(SERVES_TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            boolean named = succeeds("/create_database", Map.of("database_name", "probe"))
+        await().atMost(WRITABLE_TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            boolean created = succeeds("/create_database", Map.of("database_name", "probe"))
                     && succeeds("/required_collection", Map.of("database_name", "probe", "collection_name", "rows", "dim", 1));
-            return named && succeeds("/upsert", Map.of("database_name", "probe", "collection_name", "rows",
+            return created && succeeds("/upsert", Map.of("database_name", "probe", "collection_name", "rows",
                     "ids", IntStream.range(0, 16).boxed().toList(), "vectors", Collections.nCopies(16, List.of(1.0))));
         });
         return this;
@@ -98,7 +98,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Adds a coordinator on a free loopback port, without starting it. The builder's settings do not apply to it. */
     public Node addCoordinator(String name, String... flags) {
-        add(Node.coordinator(name, FreePorts.find(1).getFirst(), folder, flags));
+        add(Node.coordinator(name, FreePorts.find(1).getFirst(), directory, flags));
         coordinatorNames.add(name);
         return node(name);
     }
@@ -110,7 +110,7 @@ public final class Cluster implements AutoCloseable {
     /** Replaces a stopped node with one that has other environment variables. Returns the new node, which is not started. */
     public Node reconfigure(String name, Map<String, String> environment) {
         if (node(name).isAlive()) throw new IllegalStateException("cannot reconfigure " + name + " while it is running");
-        nodesByName.put(name, node(name).in(environment));
+        nodesByName.put(name, node(name).withEnvironment(environment));
         return node(name);
     }
 
@@ -152,8 +152,8 @@ public final class Cluster implements AutoCloseable {
         return coordinator().api();
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     @Override

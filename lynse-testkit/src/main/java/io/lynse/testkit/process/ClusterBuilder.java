@@ -27,8 +27,8 @@ public final class ClusterBuilder {
     private List<String> coordinators = List.of(DEFAULT_COORDINATOR);
     private String[] shardFlags = {};
     private String[] coordinatorFlags = {};
-    private Map<String, String> environment = Node.SHORT_LIVED;
-    private IntFunction<List<Node.Place>> places = count -> FreePorts.find(count).stream().map(Node.Place::loopback).toList();
+    private Map<String, String> environment = Node.FAST_START_ENVIRONMENT;
+    private IntFunction<List<Node.Address>> places = count -> FreePorts.find(count).stream().map(Node.Address::loopback).toList();
     private String scheme = "http";
 
     ClusterBuilder(Path folder) {
@@ -86,7 +86,7 @@ public final class ClusterBuilder {
     }
 
     /** Sets the source of addresses. It receives the node count and returns them in the order of {@link Cluster#nodes}. Default: free loopback ports. */
-    public ClusterBuilder places(IntFunction<List<Node.Place>> source) {
+    public ClusterBuilder places(IntFunction<List<Node.Address>> source) {
         places = source;
         return this;
     }
@@ -100,7 +100,7 @@ public final class ClusterBuilder {
     /** Assigns the addresses and writes {@code cluster.json}. Starts no process. */
     public Cluster build() throws IOException {
         List<String> shards = Stream.concat(groups.stream().flatMap(List::stream), metadataOwners.stream()).distinct().toList();
-        Iterator<Node.Place> free = places.apply(shards.size() + coordinators.size()).iterator();
+        Iterator<Node.Address> free = places.apply(shards.size() + coordinators.size()).iterator();
         var nodes = new ArrayList<Node>();
         for (String name : shards) nodes.add(customized(Node.shard(name, free.next(), folder, shardFlags)));
         for (String name : coordinators) {
@@ -116,7 +116,7 @@ public final class ClusterBuilder {
     }
 
     private Node customized(Node node) {
-        Node result = node.in(environment);
+        Node result = node.withEnvironment(environment);
         for (Customization customization : customizations) {
             if (customization.names().contains(node.name())) result = customization.change().apply(result);
         }

@@ -29,7 +29,7 @@ public final class FreePorts {
     private static final int ATTEMPTS = 10_000;
 
     private static final Path LOCKS = Path.of(System.getProperty("java.io.tmpdir"), "lynse-test-ports-" + System.getProperty("user.name"));
-    private static final Map<Integer, FileLock> OURS = new HashMap<>();
+    private static final Map<Integer, FileLock> HELD_LOCKS = new HashMap<>();
 
     private FreePorts() {}
 
@@ -38,21 +38,21 @@ public final class FreePorts {
         var found = new ArrayList<Integer>();
         for (int attempt = 0; attempt < ATTEMPTS && found.size() < count; attempt++) {
             int port = random.nextInt(LOWEST, HIGHEST);
-            if (!OURS.containsKey(port) && take(port)) found.add(port);
+            if (!HELD_LOCKS.containsKey(port) && tryReserve(port)) found.add(port);
         }
         if (found.size() < count) throw new IllegalStateException("found only " + found.size() + " free ports");
         return List.copyOf(found);
     }
 
     /** Reserves an HTTP port and its gRPC port until this JVM exits. Returns false if either is unavailable. */
-    public static synchronized boolean take(int port) {
-        return keep(port) && keep(port + GRPC_OFFSET) && isFree(port) && isFree(port + GRPC_OFFSET);
+    public static synchronized boolean tryReserve(int port) {
+        return holdLock(port) && holdLock(port + GRPC_OFFSET) && isFree(port) && isFree(port + GRPC_OFFSET);
     }
 
-    private static boolean keep(int port) {
-        if (OURS.containsKey(port)) return true;
+    private static boolean holdLock(int port) {
+        if (HELD_LOCKS.containsKey(port)) return true;
         FileLock lock = lock(port);
-        if (lock != null) OURS.put(port, lock);
+        if (lock != null) HELD_LOCKS.put(port, lock);
         return lock != null;
     }
 
@@ -61,9 +61,9 @@ public final class FreePorts {
         try {
             Files.createDirectories(LOCKS);
             FileChannel file = FileChannel.open(LOCKS.resolve(Integer.toString(port)), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            FileLock lock = file.tryLock();
-            if (lock == null) file.close();
-            return lock;
+            FileLock fileLock = file.tryLock();
+            if (fileLock == null) file.close();
+            return fileLock;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

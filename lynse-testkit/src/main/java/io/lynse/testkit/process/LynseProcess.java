@@ -28,7 +28,7 @@ public final class LynseProcess implements AutoCloseable {
     public static final String FIXED_MEMORY = "-Xmx512m -XX:MaxDirectMemorySize=2g";
 
     /** JVM options that cut the startup cost to a third: C1 only, the serial collector and no warm-up. The demos and the containers cover the production options. The code cache keeps its production size, because the small C1-only default would trigger a GC whenever part of it fills up. */
-    public static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dlynse.warm-up=false "
+    public static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dlynse.warm-up=false "
             + FIXED_MEMORY;
 
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
@@ -50,38 +50,38 @@ public final class LynseProcess implements AutoCloseable {
     /**
      * Runs {@code bin/lynse ARGUMENTS}.
      *
-     * @param folder the working directory; output is appended to {@code NAME.log} in it
+     * @param directory the working directory; output is appended to {@code NAME.log} in it
      * @param variables added to the environment, after all inherited LYNSE_ variables are removed
      */
-    public static LynseProcess start(String name, Path folder, Map<String, String> variables, List<String> arguments) throws IOException {
-        return start(name, folder, variables, List.of(), arguments);
+    public static LynseProcess start(String name, Path directory, Map<String, String> variables, List<String> arguments) throws IOException {
+        return start(name, directory, variables, List.of(), arguments);
     }
 
     /**
      * Runs {@code bin/lynse ARGUMENTS} through a wrapper.
      *
-     * @param within the wrapper command, which must exec the node so that both have the same process id
+     * @param commandPrefix the wrapper command, which must exec the node so that both have the same process id
      */
-    static LynseProcess start(String name, Path folder, Map<String, String> variables, List<String> within, List<String> arguments) throws IOException {
-        var command = new ArrayList<>(within);
+    static LynseProcess start(String name, Path directory, Map<String, String> variables, List<String> commandPrefix, List<String> arguments) throws IOException {
+        var command = new ArrayList<>(commandPrefix);
         command.add(Repository.root().resolve("bin/lynse").toString());
         command.addAll(arguments);
-        return launch(name, folder, variables, command);
+        return launch(name, directory, variables, command);
     }
 
     /** Runs {@code java ARGUMENTS} with the JDK of the tests, for a server that needs no packaged jar. The output is appended to {@code FOLDER/NAME.log}. */
-    public static LynseProcess startJvm(String name, Path folder, List<String> arguments) throws IOException {
+    public static LynseProcess startJvm(String name, Path directory, List<String> arguments) throws IOException {
         var command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(arguments);
-        return launch(name, folder, Map.of(), command);
+        return launch(name, directory, Map.of(), command);
     }
 
-    private static LynseProcess launch(String name, Path folder, Map<String, String> variables, List<String> command) throws IOException {
-        Path output = folder.resolve(name + ".log");
-        var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
+    private static LynseProcess launch(String name, Path directory, Map<String, String> variables, List<String> command) throws IOException {
+        Path output = directory.resolve(name + ".log");
+        var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.environment().keySet().removeIf(variable -> variable.startsWith("LYNSE_") || variable.equals("PORT"));
-        builder.environment().put("LYNSE_JAVA_OPTS", SHORT_LIVED);
+        builder.environment().put("LYNSE_JAVA_OPTS", FAST_START_OPTIONS);
         builder.environment().putAll(variables);
         Process process = builder.start();
         RUNNING.add(process);
@@ -93,7 +93,7 @@ public final class LynseProcess implements AutoCloseable {
     public void awaitReady(Api api) {
         await().atMost(START_TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
             assertAlive();
-            return answersReady(api);
+            return isReady(api);
         });
     }
 
@@ -102,7 +102,7 @@ public final class LynseProcess implements AutoCloseable {
         if (!process.isAlive()) throw new AssertionError(name + " exited with " + process.exitValue() + ":\n" + tail());
     }
 
-    public static boolean answersReady(Api api) {
+    public static boolean isReady(Api api) {
         try {
             return api.get("/readyz").status() == 200;
         } catch (IOException notYet) {
@@ -118,7 +118,7 @@ public final class LynseProcess implements AutoCloseable {
         return process.pid();
     }
 
-    Duration cpu() {
+    Duration cpuTime() {
         return process.info().totalCpuDuration().orElseThrow(() -> new AssertionError(name + " has exited, or this system does not report CPU time"));
     }
 

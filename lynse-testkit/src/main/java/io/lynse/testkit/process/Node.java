@@ -18,16 +18,16 @@ public final class Node implements AutoCloseable {
     /**
      * The address on which a node listens.
      *
-     * @param within the command prefix that enters the node's network namespace; empty for the host's network
+     * @param commandPrefix the command prefix that enters the node's network namespace; empty for the host's network
      */
-    public record Place(String host, int port, List<String> within) {
+    public record Address(String host, int port, List<String> commandPrefix) {
 
-        public Place {
-            within = List.copyOf(within);
+        public Address {
+            commandPrefix = List.copyOf(commandPrefix);
         }
 
-        public static Place loopback(int port) {
-            return new Place("127.0.0.1", port, List.of());
+        public static Address loopback(int port) {
+            return new Address("127.0.0.1", port, List.of());
         }
 
         public String uri() {
@@ -35,82 +35,82 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    public static final Map<String, String> SHORT_LIVED = Map.of("LYNSE_JAVA_OPTS", LynseProcess.SHORT_LIVED);
+    public static final Map<String, String> FAST_START_ENVIRONMENT = Map.of("LYNSE_JAVA_OPTS", LynseProcess.FAST_START_OPTIONS);
 
     private final String name;
-    private final Place place;
-    private final Path folder;
+    private final Address address;
+    private final Path directory;
     private final List<String> arguments;
     private final Map<String, String> variables;
     private @Nullable LynseProcess process;
 
-    private Node(String name, Place place, Path folder, List<String> arguments, Map<String, String> variables) {
+    private Node(String name, Address address, Path directory, List<String> arguments, Map<String, String> variables) {
         this.name = name;
-        this.place = place;
-        this.folder = folder;
+        this.address = address;
+        this.directory = directory;
         this.arguments = List.copyOf(arguments);
         this.variables = Map.copyOf(variables);
     }
 
     /** Returns a shard node, which is also a standalone server. Its data is in {@code DIRECTORY/data/NAME}. */
-    public static Node shard(String name, int port, Path folder, String... flags) {
-        return shard(name, Place.loopback(port), folder, flags);
+    public static Node shard(String name, int port, Path directory, String... flags) {
+        return shard(name, Address.loopback(port), directory, flags);
     }
 
-    public static Node shard(String name, Place place, Path folder, String... flags) {
-        return serving(name, place, folder, List.of("--data-dir", "./data/" + name), flags);
+    public static Node shard(String name, Address address, Path directory, String... flags) {
+        return server(name, address, directory, List.of("--data-dir", "./data/" + name), flags);
     }
 
     /** Returns a coordinator for the cluster in {@code DIRECTORY/cluster.json}. */
-    public static Node coordinator(int port, Path folder, String... flags) {
-        return coordinator(Place.loopback(port), folder, flags);
+    public static Node coordinator(int port, Path directory, String... flags) {
+        return coordinator(Address.loopback(port), directory, flags);
     }
 
-    static Node coordinator(Place place, Path folder, String... flags) {
-        return serving("coordinator", place, folder, coordinating("./cluster_state.cache.json"), flags);
+    static Node coordinator(Address address, Path directory, String... flags) {
+        return server("coordinator", address, directory, coordinatorArguments("./cluster_state.cache.json"), flags);
     }
 
     /** Returns one of several coordinators, with its own cache file. */
-    static Node coordinator(String name, int port, Path folder, String... flags) {
-        return coordinator(name, Place.loopback(port), folder, flags);
+    static Node coordinator(String name, int port, Path directory, String... flags) {
+        return coordinator(name, Address.loopback(port), directory, flags);
     }
 
-    static Node coordinator(String name, Place place, Path folder, String... flags) {
-        return serving(name, place, folder, coordinating("./" + name + ".cache.json"), flags);
+    static Node coordinator(String name, Address address, Path directory, String... flags) {
+        return server(name, address, directory, coordinatorArguments("./" + name + ".cache.json"), flags);
     }
 
-    private static List<String> coordinating(String cache) {
+    private static List<String> coordinatorArguments(String cache) {
         return List.of("--role", "coordinator", "--cluster-config", "./cluster.json", "--cluster-state", cache);
     }
 
     /** Returns a node from a documented command line, such as {@code lynse serve --port PORT ...}. */
-    public static Node asWritten(String command, Path folder) {
+    public static Node fromCommandLine(String command, Path directory) {
         List<String> words = List.of(command.strip().split("\\s+"));
         if (!words.getFirst().equals("lynse")) throw new IllegalArgumentException("not a lynse command: " + command);
         int port = Integer.parseInt(words.get(words.indexOf("--port") + 1));
-        return new Node("port-" + port, Place.loopback(port), folder, words.subList(1, words.size()), SHORT_LIVED);
+        return new Node("port-" + port, Address.loopback(port), directory, words.subList(1, words.size()), FAST_START_ENVIRONMENT);
     }
 
-    private static Node serving(String name, Place place, Path folder, List<String> own, String... flags) {
-        var arguments = new ArrayList<>(List.of("serve", "--host", place.host, "--port", Integer.toString(place.port)));
-        arguments.addAll(own);
+    private static Node server(String name, Address address, Path directory, List<String> roleArguments, String... flags) {
+        var arguments = new ArrayList<>(List.of("serve", "--host", address.host, "--port", Integer.toString(address.port)));
+        arguments.addAll(roleArguments);
         Collections.addAll(arguments, flags);
-        return new Node(name, place, folder, arguments, SHORT_LIVED);
+        return new Node(name, address, directory, arguments, FAST_START_ENVIRONMENT);
     }
 
     /** Returns the same node with different environment variables. */
-    public Node in(Map<String, String> environment) {
-        return new Node(name, place, folder, arguments, environment);
+    public Node withEnvironment(Map<String, String> environment) {
+        return new Node(name, address, directory, arguments, environment);
     }
 
     /** Returns a copy of this node with additional command-line flags. */
     public Node withFlags(String... flags) {
-        return new Node(name, place, folder, Stream.concat(arguments.stream(), Stream.of(flags)).toList(), variables);
+        return new Node(name, address, directory, Stream.concat(arguments.stream(), Stream.of(flags)).toList(), variables);
     }
 
     public Node start() throws IOException {
         if (process != null && process.isAlive()) throw new IllegalStateException(name + " is already running");
-        process = LynseProcess.start(name, folder, variables, place.within, arguments);
+        process = LynseProcess.start(name, directory, variables, address.commandPrefix, arguments);
         return this;
     }
 
@@ -124,7 +124,7 @@ public final class Node implements AutoCloseable {
     }
 
     public String uri() {
-        return place.uri();
+        return address.uri();
     }
 
     public String name() {
@@ -132,11 +132,11 @@ public final class Node implements AutoCloseable {
     }
 
     public int port() {
-        return place.port;
+        return address.port;
     }
 
-    public Path dataFolder() {
-        return folder.resolve("data").resolve(name);
+    public Path dataDirectory() {
+        return directory.resolve("data").resolve(name);
     }
 
     public boolean isAlive() {
@@ -166,8 +166,8 @@ public final class Node implements AutoCloseable {
     }
 
     /** Returns the user and system CPU time of the process since it started. */
-    public Duration cpu() {
-        return running().cpu();
+    public Duration cpuTime() {
+        return running().cpuTime();
     }
 
     /** Returns the output of all runs. */

@@ -18,16 +18,16 @@ public final class Repository {
     }
 
     /** Returns an empty directory under {@code target/}. It is kept after the run, with its logs. */
-    public static Path freshFolder(String name) throws IOException {
-        Path folder = root().resolve("lynse-cluster-tests/target/processes").resolve(name);
-        deleteAll(folder);
-        return Files.createDirectories(folder);
+    public static Path freshDirectory(String name) throws IOException {
+        Path directory = root().resolve("lynse-cluster-tests/target/processes").resolve(name);
+        deleteAll(directory);
+        return Files.createDirectories(directory);
     }
 
     /** Deletes a directory recursively, if it exists. */
-    public static void deleteAll(Path folder) throws IOException {
-        if (!Files.exists(folder)) return;
-        try (var paths = Files.walk(folder)) {
+    public static void deleteAll(Path directory) throws IOException {
+        if (!Files.exists(directory)) return;
+        try (var paths = Files.walk(directory)) {
             paths.sorted(Comparator.reverseOrder()).forEach(path -> {
                 try {
                     Files.delete(path);

@@ -44,7 +44,7 @@ class ClusterBuilderIT {
     }
 
     private ClusterBuilder builder() {
-        return Cluster.builder(folder).places(count -> IntStream.rangeClosed(1, count).mapToObj(Node.Place::loopback).toList());
+        return Cluster.builder(folder).places(count -> IntStream.rangeClosed(1, count).mapToObj(Node.Address::loopback).toList());
     }
 
     private JsonNode config() {

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 class FreePortsIT {
 
     /** Reserves a port, prints it, and runs until it is killed. */
-    static final class Other {
+    static final class OtherJvm {
 
-        private Other() {}
+        private OtherJvm() {}
 
         public static void main(String[] arguments) throws IOException {
             System.out.println(FreePorts.find(1).getFirst());
@@ -23,14 +23,14 @@ class FreePortsIT {
 
     /** Nothing listens on the port during the test, so only the lock protects it. */
     @Test
-    void aPortBelongsToTheJvmThatFoundItUntilThatEnds() throws IOException, InterruptedException {
+    void portStaysReservedUntilItsJvmExits() throws IOException, InterruptedException {
         Process other = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), Other.class.getName()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+                "-cp", System.getProperty("java.class.path"), OtherJvm.class.getName()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (BufferedReader out = other.inputReader(StandardCharsets.UTF_8)) {
             int port = Integer.parseInt(out.readLine());
-            assertThat(FreePorts.take(port)).isFalse();
+            assertThat(FreePorts.tryReserve(port)).isFalse();
             other.destroyForcibly().waitFor();
-            assertThat(FreePorts.take(port)).isTrue();
+            assertThat(FreePorts.tryReserve(port)).isTrue();
         } finally {
             other.destroyForcibly();
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
-import io.lynse.tests.BinaryBody;
-import io.lynse.tests.processes.StandingServers;
-import io.lynse.tests.processes.StandingServers.StandingCluster;
-import io.lynse.tests.processes.StandingServers.StandingNode;
+import io.lynse.tests.BinaryBodyBuilder;
+import io.lynse.tests.processes.SharedServers;
+import io.lynse.tests.processes.SharedServers.SharedCluster;
+import io.lynse.tests.processes.SharedServers.SharedNode;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.JsonNode;
 
 /** Checks that each invalid request gets a clear error and changes nothing, both on a single node and through a coordinator. */
-@ExtendWith(StandingServers.class)
+@ExtendWith(SharedServers.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BadInputE2E {
 
@@ -38,12 +38,12 @@ class BadInputE2E {
     private final Api node;
     private final Api coordinator;
 
-    BadInputE2E(StandingNode node, StandingCluster cluster) throws IOException {
+    BadInputE2E(SharedNode node, SharedCluster cluster) throws IOException {
         this.node = node.api();
         this.coordinator = cluster.api();
         for (Api api : List.of(this.node, coordinator)) {
-            api.decided("/create_database", Map.of("database_name", "bad", "drop_if_exists", true));
-            api.decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 4)));
+            api.callWithRetry("/create_database", Map.of("database_name", "bad", "drop_if_exists", true));
+            api.callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 4)));
             api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of(1), "vectors", List.of(List.of(1, 0, 0, 0)), "fields", List.of(Map.of("a", 1)))));
         }
     }
@@ -54,9 +54,9 @@ class BadInputE2E {
      * @param path the path, including the query
      * @param body a JSON string or a byte array
      * @param status the expected HTTP status
-     * @param says an expected fragment of the error message
+     * @param expectedMessage an expected fragment of the error message
      */
-    record Case(String name, String path, Object body, int status, String says) {
+    record Case(String name, String path, Object body, int status, String expectedMessage) {
         @Override
         public String toString() {
             return name;
@@ -90,43 +90,43 @@ class BadInputE2E {
             json("more hits than the limit", "/search", rows("\"vector\":[1,2,3,4],\"k\":10001"), 400, "k 10001 exceeds server max_top_k 10000"),
             json("an unknown index", "/build_index", rows("\"index_mode\":\"TREE-IP\""), 400, "TREE-IP"),
             json("a read of a row that does not exist", "/read_by_only_id", rows("\"id\":7"), 400, "external id 7 does not exist"),
-            binary("NaN in a binary body", 1, new BinaryBody().vector(1, 2, 3, Float.NaN), 400, "finite"),
-            binary("infinity in a binary body", 1, new BinaryBody().vector(1, 2, Float.NEGATIVE_INFINITY, 4), 400, "finite"),
-            binary("a binary body that ends too early", 2, new BinaryBody().vector(1, 2, 3, 4).vector(1, 2, 3), 400, ""),
-            binary("a binary body with trailing bytes", 1, new BinaryBody().vector(1, 2, 3, 4).vector(9), 400, ""),
-            new Case("a binary body of another dimension", bulk("bulk_add_binary", 3, 1), new BinaryBody().vector(1, 2, 3).bytes(), 400, "Dimension mismatch: expected 4, got 3"),
-            new Case("a binary query that ends too early", search(4), new BinaryBody().vector(1, 2, 3).bytes(), 400, "Expected 16 bytes, got 12"),
-            new Case("a binary query with trailing bytes", search(4), new BinaryBody().vector(1, 2, 3, 4, 5).bytes(), 400, "Expected 16 bytes, got 20"),
-            new Case("a binary query of another dimension", search(3), new BinaryBody().vector(1, 2, 3).bytes(), 400, "Dimension mismatch"),
-            new Case("NaN in a binary query", search(4), new BinaryBody().vector(1, 2, 3, Float.NaN).bytes(), 400, "finite"));
+            binary("NaN in a binary body", 1, new BinaryBodyBuilder().vector(1, 2, 3, Float.NaN), 400, "finite"),
+            binary("infinity in a binary body", 1, new BinaryBodyBuilder().vector(1, 2, Float.NEGATIVE_INFINITY, 4), 400, "finite"),
+            binary("a binary body that ends too early", 2, new BinaryBodyBuilder().vector(1, 2, 3, 4).vector(1, 2, 3), 400, ""),
+            binary("a binary body with trailing bytes", 1, new BinaryBodyBuilder().vector(1, 2, 3, 4).vector(9), 400, ""),
+            new Case("a binary body of another dimension", bulk("bulk_add_binary", 3, 1), new BinaryBodyBuilder().vector(1, 2, 3).bytes(), 400, "Dimension mismatch: expected 4, got 3"),
+            new Case("a binary query that ends too early", search(4), new BinaryBodyBuilder().vector(1, 2, 3).bytes(), 400, "Expected 16 bytes, got 12"),
+            new Case("a binary query with trailing bytes", search(4), new BinaryBodyBuilder().vector(1, 2, 3, 4, 5).bytes(), 400, "Expected 16 bytes, got 20"),
+            new Case("a binary query of another dimension", search(3), new BinaryBodyBuilder().vector(1, 2, 3).bytes(), 400, "Dimension mismatch"),
+            new Case("NaN in a binary query", search(4), new BinaryBodyBuilder().vector(1, 2, 3, Float.NaN).bytes(), 400, "finite"));
 
     static final List<Case> RECORD_CASES = Stream.of("add", "upsert").flatMap(verb -> Stream.of(
             new Case(verb + ": fields that end too early", verb, recordBody(0, 1), 400, "Serialization error"),
             new Case(verb + ": fields with trailing bytes", verb, recordBody(1, 0), 400, "Serialization error"),
-            new Case(verb + ": no ids", verb, new BinaryBody().vector(1, 2, 3, 4).bytes(), 400, ""))).toList();
+            new Case(verb + ": no ids", verb, new BinaryBodyBuilder().vector(1, 2, 3, 4).bytes(), 400, ""))).toList();
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("CASES")
-    void isRefusedAndChangesNothing(Case bad) throws IOException {
-        for (Server server : Server.values()) assertRefused(server, bad);
+    void isRejectedAndChangesNothing(Case bad) throws IOException {
+        for (Server server : Server.values()) assertRejected(server, bad);
     }
 
     /** As in LynseDB, the record writes have different routes on a node and on a coordinator. */
     @ParameterizedTest(name = "{0}")
     @FieldSource("RECORD_CASES")
-    void aRecordBodyIsRefusedAndChangesNothing(Case bad) throws IOException {
-        assertRefused(Server.NODE, new Case(bad.name(), bulk(bad.path() + "_records_binary", 4, 1), bad.body(), bad.status(), bad.says()));
+    void invalidRecordBodyIsRejectedAndChangesNothing(Case bad) throws IOException {
+        assertRejected(Server.NODE, new Case(bad.name(), bulk(bad.path() + "_records_binary", 4, 1), bad.body(), bad.status(), bad.expectedMessage()));
         String name = bad.path().equals("add") ? "add_binary_ids" : "upsert_binary";
-        assertRefused(Server.COORDINATOR, new Case(bad.name(), bulk(name, 4, 1), bad.body(), bad.status(), bad.says()));
+        assertRejected(Server.COORDINATOR, new Case(bad.name(), bulk(name, 4, 1), bad.body(), bad.status(), bad.expectedMessage()));
     }
 
     /** The connection breaks in the middle of an otherwise valid body. */
     @ParameterizedTest
     @EnumSource
-    void aBodyThatNeverArrivesChangesNothing(Server server) throws IOException {
+    void incompleteBodyChangesNothing(Server server) throws IOException {
         Api api = api(server);
         List<JsonNode> before = state(api);
-        byte[] body = new BinaryBody().vector(1, 2, 3, 4).vector(5, 6, 7, 8).bytes();
+        byte[] body = new BinaryBodyBuilder().vector(1, 2, 3, 4).vector(5, 6, 7, 8).bytes();
         URI uri = URI.create(api.base());
 
         try (var socket = new Socket(uri.getHost(), uri.getPort())) {
@@ -141,16 +141,16 @@ class BadInputE2E {
         assertThat(state(api)).isEqualTo(before);
     }
 
-    private void assertRefused(Server server, Case bad) throws IOException {
+    private void assertRejected(Server server, Case bad) throws IOException {
         Api api = api(server);
         List<JsonNode> before = state(api);
 
-        ApiResponse answer = bad.send(api);
+        ApiResponse response = bad.send(api);
         // Only the metadata can confirm that a name does not exist, so retry while it is unavailable.
-        for (int again = 0; answer.undecided() && again < 20; again++) answer = bad.send(api);
+        for (int retries = 0; response.isMetadataUnavailable() && retries < 20; retries++) response = bad.send(api);
 
-        assertThat(answer.status()).as("%s: %s", server, answer).isEqualTo(bad.status());
-        assertThat(answer.error()).as("%s", server).isNotBlank().contains(bad.says());
+        assertThat(response.status()).as("%s: %s", server, response).isEqualTo(bad.status());
+        assertThat(response.error()).as("%s", server).isNotBlank().contains(bad.expectedMessage());
         assertThat(state(api)).as("%s: stored data", server).isEqualTo(before);
     }
 
@@ -172,12 +172,12 @@ class BadInputE2E {
         return state;
     }
 
-    private static Case json(String name, String path, String body, int status, String says) {
-        return new Case(name, path, body, status, says);
+    private static Case json(String name, String path, String body, int status, String expectedMessage) {
+        return new Case(name, path, body, status, expectedMessage);
     }
 
-    private static Case binary(String name, int rows, BinaryBody body, int status, String says) {
-        return new Case(name, bulk("bulk_add_binary", 4, rows), body.bytes(), status, says);
+    private static Case binary(String name, int rows, BinaryBodyBuilder body, int status, String expectedMessage) {
+        return new Case(name, bulk("bulk_add_binary", 4, rows), body.bytes(), status, expectedMessage);
     }
 
     private static String rows(String more) {
@@ -193,8 +193,8 @@ class BadInputE2E {
     }
 
     /** Encodes one row with id 7 and fields, with bytes appended or removed at the end. */
-    private static byte[] recordBody(int more, int fewer) {
-        byte[] body = new BinaryBody().vector(1, 2, 3, 4).id(7).fields(List.of(Map.of("a", 1))).bytes();
-        return Arrays.copyOf(body, body.length + more - fewer);
+    private static byte[] recordBody(int extraBytes, int missingBytes) {
+        byte[] body = new BinaryBodyBuilder().vector(1, 2, 3, 4).id(7).fields(List.of(Map.of("a", 1))).bytes();
+        return Arrays.copyOf(body, body.length + extraBytes - missingBytes);
     }
 }

@@ -31,32 +31,32 @@ class IdempotencyE2E {
     private static final Map<String, Object> NAME = Map.of("database_name", "keyed", "collection_name", "rows");
 
     /** The first response for each of the two keys. */
-    private record Written(ApiResponse generated, ApiResponse named) {}
+    private record FirstResponses(ApiResponse generated, ApiResponse explicit) {}
 
     @Test
-    void aNodeRemembers() throws Exception {
-        try (Node node = Node.shard("node", FreePorts.find(1).getFirst(), Repository.freshFolder("idempotency-node"))) {
+    void nodeDeduplicatesAcrossRestart() throws Exception {
+        try (Node node = Node.shard("node", FreePorts.find(1).getFirst(), Repository.freshDirectory("idempotency-node"))) {
             node.start().awaitReady();
             assertThat(node.output()).contains("Starting LynseDB server on 127.0.0.1:" + node.port() + " (root: ./data/node)\n");
             create(node.api());
-            Written first = writeEachSeveralTimes(node.api());
+            FirstResponses first = writeEachSeveralTimes(node.api());
             node.kill();
             node.start().awaitReady();
-            assertRemembered(node.api(), first);
+            assertDeduplicated(node.api(), first);
             assertThat(node.stop()).as("exit code").isIn(0, 143);
         }
     }
 
     @Tag("long")
     @Test
-    void aClusterRemembers() throws Exception {
+    void clusterDeduplicatesAcrossRestart() throws Exception {
         try (Cluster cluster = Cluster.builder("idempotency-cluster").singleNodeGroups(2).build()) {
             cluster.start().awaitServing();
             create(cluster.api());
-            Written first = writeEachSeveralTimes(cluster.api());
+            FirstResponses first = writeEachSeveralTimes(cluster.api());
             cluster.killAll(cluster.nodes());
             cluster.start().awaitServing();
-            assertRemembered(cluster.api(), first);
+            assertDeduplicated(cluster.api(), first);
         }
     }
 
@@ -65,18 +65,18 @@ class IdempotencyE2E {
         api.call("/required_collection", RequestBodies.merge(NAME, Map.of("dim", 1)));
     }
 
-    private static Written writeEachSeveralTimes(Api api) throws Exception {
-        ApiResponse generated = sameTo(CLIENTS, () -> bulk(api, "generated", 1));
-        ApiResponse named = sameTo(CLIENTS, () -> upsert(api, "named", 2));
+    private static FirstResponses writeEachSeveralTimes(Api api) throws Exception {
+        ApiResponse generated = sendConcurrently(CLIENTS, () -> bulk(api, "generated", 1));
+        ApiResponse explicit = sendConcurrently(CLIENTS, () -> upsert(api, "named", 2));
         assertThat(generated.params().get("ids")).hasSize(ROWS);
-        assertThat(named.params().get("ids").toString()).isEqualTo("[\"a\",1000000]");
+        assertThat(explicit.params().get("ids").toString()).isEqualTo("[\"a\",1000000]");
         assertThat(rows(api)).isEqualTo(ROWS + 2);
-        return new Written(generated, named);
+        return new FirstResponses(generated, explicit);
     }
 
-    private static void assertRemembered(Api api, Written first) throws IOException {
+    private static void assertDeduplicated(Api api, FirstResponses first) throws IOException {
         assertThat(bulk(api, "generated", 1).text()).isEqualTo(first.generated().text());
-        assertThat(upsert(api, "named", 2).text()).isEqualTo(first.named().text());
+        assertThat(upsert(api, "named", 2).text()).isEqualTo(first.explicit().text());
         for (ApiResponse other : List.of(bulk(api, "generated", 3), bulk(api, "named", 1), upsert(api, "named", 3), upsert(api, "generated", 1))) {
             assertThat(other.status()).as("%s", other).isEqualTo(422);
             assertThat(other.error()).contains("Idempotency-Key");
@@ -87,11 +87,11 @@ class IdempotencyE2E {
     }
 
     /** Sends the same request from several clients concurrently, and checks that all responses are equal. */
-    private static ApiResponse sameTo(int clients, Callable<ApiResponse> request) throws InterruptedException, ExecutionException {
+    private static ApiResponse sendConcurrently(int clients, Callable<ApiResponse> request) throws InterruptedException, ExecutionException {
         try (var threads = Executors.newFixedThreadPool(clients)) {
-            List<Future<ApiResponse>> answers = threads.invokeAll(Collections.nCopies(clients, request));
-            ApiResponse first = answers.getFirst().get().orFail("a write with a key");
-            for (Future<ApiResponse> answer : answers) assertThat(answer.get().text()).isEqualTo(first.text());
+            List<Future<ApiResponse>> responses = threads.invokeAll(Collections.nCopies(clients, request));
+            ApiResponse first = responses.getFirst().get().orFail("a write with a key");
+            for (Future<ApiResponse> response : responses) assertThat(response.get().text()).isEqualTo(first.text());
             return first;
         }
     }

@@ -30,9 +30,9 @@ import tools.jackson.databind.JsonNode;
 class LargeBodiesE2E {
 
     private static final int ROWS = 100_000;
-    private static final int FIRST = 1_000_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final int FIRST_ID = 1_000_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
     /** Default settings, except that the off-heap budget admits one 512 MB body at a time, regardless of the machine's size. */
     private static final Map<String, String> ENVIRONMENT = Map.of("LYNSE_HTTP_REQUEST_MEMORY", "900MB");
@@ -42,18 +42,18 @@ class LargeBodiesE2E {
     @BeforeAll
     void start() throws IOException {
         cluster = Cluster.builder("large-bodies").singleNodeGroups(2).environment(ENVIRONMENT).build().start().awaitServing();
-        cluster.api().decided("/create_database", Map.of("database_name", "d"));
+        cluster.api().callWithRetry("/create_database", Map.of("database_name", "d"));
     }
 
     @AfterAll
-    void end() {
+    void stop() {
         cluster.close();
     }
 
     @AfterEach
-    void nothingIsHeldAndNothingBroke() throws IOException {
+    void assertMemoryReleasedAndNoErrors() throws IOException {
         for (Node node : cluster.nodes()) {
-            await().atMost(PATIENCE).until(() -> metrics(node), text -> text.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0")
+            await().atMost(TIMEOUT).until(() -> metrics(node), text -> text.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0")
                     && text.contains("lynse_request_memory_bytes{kind=\"off_heap\"} 0.0"));
             assertThat(node.isAlive()).as(node.name()).isTrue();
             assertThat(node.output()).as(node.name()).doesNotContain("OutOfMemory").doesNotContain("\"level\":\"ERROR\"");
@@ -64,65 +64,65 @@ class LargeBodiesE2E {
     @ValueSource(strings = {"/bulk_add_binary", "/add_records_binary"})
     void aHundredThousandRowsAreWrittenEachWithItsOwnVector(String route) throws IOException {
         String name = collection(route.substring(1), 384);
-        var rows = new NumberedRows(FIRST, ROWS, 384);
+        var rows = new NumberedRows(FIRST_ID, ROWS, 384);
         ApiResponse written = write(route, name, rows);
-        for (int again = 0; written.status() == 503 && written.undecided() && again < 20; again++) written = write(route, name, rows); // nothing was written
+        for (int retries = 0; written.status() == 503 && written.isMetadataUnavailable() && retries < 20; retries++) written = write(route, name, rows); // nothing was written
         assertThat(written.status()).isEqualTo(200);
-        assertThat(stored(name)).isEqualTo(ROWS);
+        assertThat(rowCount(name)).isEqualTo(ROWS);
         if (!route.equals("/bulk_add_binary")) assertStored(name, rows, 0, 1, 2, 3, 49_999, 77_777, ROWS - 1);
     }
 
     @Test
-    void bodiesOf512MegabytesAreDoneOrRefused() throws Exception {
+    void bodiesOf512MegabytesAreWrittenOrRejected() throws Exception {
         String name = collection("huge", 1_342); // 100,000 rows, 511.9 MiB
         var batches = new ArrayList<NumberedRows>();
-        for (int i = 0; i < 4; i++) batches.add(new NumberedRows(FIRST + i * ROWS, ROWS, 1_342));
-        assertEachIsDoneOrRefused(name, batches, batch -> write("/add_records_binary", name, batch));
+        for (int i = 0; i < 4; i++) batches.add(new NumberedRows(FIRST_ID + i * ROWS, ROWS, 1_342));
+        assertEachIsWrittenOrRejected(name, batches, batch -> write("/add_records_binary", name, batch));
     }
 
     /** Half of each body is text, so the fields are as large as the vectors. */
     @Test
-    void jsonBodiesOf256MegabytesAreDoneOrRefused() throws Exception {
+    void jsonBodiesOf256MegabytesAreWrittenOrRejected() throws Exception {
         String name = collection("json", 160);
         var batches = new ArrayList<NumberedRows>();
-        for (int i = 0; i < 4; i++) batches.add(new NumberedRows(FIRST + i * ROWS, ROWS, 160));
+        for (int i = 0; i < 4; i++) batches.add(new NumberedRows(FIRST_ID + i * ROWS, ROWS, 160));
         assertThat(batches.getFirst().json("d", name, 1_350).size()).isBetween(260_000_000L, 256L << 20);
-        assertEachIsDoneOrRefused(name, batches, batch -> send("/add", batch.json("d", name, 1_350)));
+        assertEachIsWrittenOrRejected(name, batches, batch -> send("/add", batch.json("d", name, 1_350)));
     }
 
     @Test
     void allRowsAreReadBackAsTheyWereWritten() throws Exception {
         String name = collection("read", 384);
-        var rows = new NumberedRows(FIRST, ROWS, 384);
+        var rows = new NumberedRows(FIRST_ID, ROWS, 384);
         assertThat(write("/add_records_binary", name, rows).status()).isEqualTo(200);
-        JsonNode ids = cluster.api().withTimeout(LONG).call("/query", Map.of("database_name", "d", "collection_name", name, "return_ids_only", true)).get("result");
+        JsonNode ids = cluster.api().withTimeout(REQUEST_TIMEOUT).call("/query", Map.of("database_name", "d", "collection_name", name, "return_ids_only", true)).get("result");
         assertThat(ids.size()).isEqualTo(ROWS);
-        assertThat(cluster.api().withTimeout(LONG).count("/query_vectors", Map.of("database_name", "d", "collection_name", name))).isGreaterThan(ROWS * 384L * 7);
+        assertThat(cluster.api().withTimeout(REQUEST_TIMEOUT).responseSize("/query_vectors", Map.of("database_name", "d", "collection_name", name))).isGreaterThan(ROWS * 384L * 7);
     }
 
-    private interface Sending {
+    private interface BatchSender {
         ApiResponse send(NumberedRows batch) throws IOException;
     }
 
-    private void assertEachIsDoneOrRefused(String collection, List<NumberedRows> batches, Sending sending) throws Exception {
+    private void assertEachIsWrittenOrRejected(String collection, List<NumberedRows> batches, BatchSender sender) throws Exception {
         int done = 0;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var answers = new ArrayList<Future<ApiResponse>>();
-            for (NumberedRows batch : batches) answers.add(threads.submit(() -> sending.send(batch)));
+            var responses = new ArrayList<Future<ApiResponse>>();
+            for (NumberedRows batch : batches) responses.add(threads.submit(() -> sender.send(batch)));
             for (int i = 0; i < batches.size(); i++) {
-                ApiResponse answer = answers.get(i).get();
-                assertThat(answer.status()).as("%s", answer).isIn(200, 429);
-                if (answer.status() != 200) continue;
+                ApiResponse response = responses.get(i).get();
+                assertThat(response.status()).as("%s", response).isIn(200, 429);
+                if (response.status() != 200) continue;
                 done++;
                 assertStored(collection, batches.get(i), 0, 1, ROWS / 2, ROWS - 1);
             }
         }
         assertThat(done).isPositive();
-        assertThat(stored(collection)).isEqualTo((long) done * ROWS);
+        assertThat(rowCount(collection)).isEqualTo((long) done * ROWS);
     }
 
     private String collection(String name, int dimension) throws IOException {
-        cluster.api().decided("/required_collection", Map.of("database_name", "d", "collection_name", name, "dim", dimension));
+        cluster.api().callWithRetry("/required_collection", Map.of("database_name", "d", "collection_name", name, "dim", dimension));
         return name;
     }
 
@@ -132,23 +132,23 @@ class LargeBodiesE2E {
                 route + "?database_name=d&collection_name=" + collection + "&dim=" + rows.dimension() + "&n_vectors=" + rows.count() + ids, rows.binary());
     }
 
-    private ApiResponse send(String path, Streamed body) throws IOException {
-        return cluster.api().withTimeout(LONG).postStream(path, body.contentType(), body::open, body.size());
+    private ApiResponse send(String path, StreamedBody body) throws IOException {
+        return cluster.api().withTimeout(REQUEST_TIMEOUT).postStream(path, body.contentType(), body::open, body.size());
     }
 
-    private long stored(String collection) throws IOException {
+    private long rowCount(String collection) throws IOException {
         return cluster.api().call("/collection_shape", Map.of("database_name", "d", "collection_name", collection)).at("/shape/0").longValue();
     }
 
-    private void assertStored(String collection, NumberedRows rows, int... places) throws IOException {
+    private void assertStored(String collection, NumberedRows rows, int... positions) throws IOException {
         var ids = new ArrayList<Integer>();
-        for (int place : places) ids.add(rows.first() + place);
+        for (int position : positions) ids.add(rows.first() + position);
         JsonNode triple = cluster.api().call("/query_vectors", Map.of("database_name", "d", "collection_name", collection, "filter_ids", ids)).get("result");
-        for (int i = 0; i < places.length; i++) {
+        for (int i = 0; i < positions.length; i++) {
             assertThat(triple.get(1).get(i).intValue()).isEqualTo(ids.get(i));
             assertThat(triple.get(0).get(i).size()).isEqualTo(rows.dimension());
             for (int component : new int[] {0, 1, rows.dimension() - 1}) {
-                assertThat(triple.get(0).get(i).get(component).floatValue()).as("row %d", ids.get(i)).isEqualTo(rows.component(places[i], component));
+                assertThat(triple.get(0).get(i).get(component).floatValue()).as("row %d", ids.get(i)).isEqualTo(rows.component(positions[i], component));
             }
         }
     }

@@ -6,7 +6,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Repository;
-import io.lynse.tests.processes.StandingServers;
+import io.lynse.tests.processes.SharedServers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Tests {@code bin/lynse cluster adopt}, which copies the data of a standalone node into a cluster. */
-@ExtendWith(StandingServers.class)
+@ExtendWith(SharedServers.class)
 class AdoptedNodeE2E {
 
     private static final int ROWS = 2_500; // more than one batch
@@ -28,22 +28,22 @@ class AdoptedNodeE2E {
     private final Api node;
     private final Api cluster;
 
-    AdoptedNodeE2E(StandingServers.StandingNode node, StandingServers.StandingCluster cluster) {
+    AdoptedNodeE2E(SharedServers.SharedNode node, SharedServers.SharedCluster cluster) {
         this.node = node.api();
         this.cluster = cluster.api();
     }
 
     @AfterEach
-    void leaveNothing() throws IOException {
-        for (Api each : List.of(node, cluster)) each.decided("/delete_database", Map.of("database_name", "grown"));
+    void deleteDatabase() throws IOException {
+        for (Api each : List.of(node, cluster)) each.callWithRetry("/delete_database", Map.of("database_name", "grown"));
     }
 
     @Test
-    void rowsFieldsAndIndexAreTakenOverAndWhatIsNewerThereStays() throws IOException {
-        fill(node);
+    void copiesRowsFieldsAndIndexWithoutOverwritingNewerRows() throws IOException {
+        loadData(node);
         assertThat(adopt()).contains("grown/packages: " + String.format("%,d", ROWS) + " rows copied, 0 were there, 1 marked as deleted were left out", "grown/not-used-yet: 0 rows copied");
-        List<Object> some = List.of(0, ROWS - 2, "named");
-        assertThat(rows(cluster, some)).isEqualTo(rows(node, some));
+        List<Object> sampleIds = List.of(0, ROWS - 2, "named");
+        assertThat(rows(cluster, sampleIds)).isEqualTo(rows(node, sampleIds));
         assertThat(cluster.call("/collection_shape", PACKAGES).at("/shape")).isEqualTo(Api.JSON.readTree("[" + ROWS + ",2]"));
         assertThat(cluster.call("/is_id_exists", with(Map.of("id", "gone"))).path("is_id_exists").asBoolean()).isFalse();
         assertThat(cluster.call("/index_mode", PACKAGES).path("index_mode").asString()).isEqualTo("FLAT-L2");
@@ -59,7 +59,7 @@ class AdoptedNodeE2E {
         assertThat(cluster.call("/list_deleted_ids", PACKAGES).path("ids").toString()).isEqualTo("[8]");
     }
 
-    private static void fill(Api api) throws IOException {
+    private static void loadData(Api api) throws IOException {
         api.call("/create_database", Map.of("database_name", "grown"));
         api.call("/required_collection", EMPTY);
         api.call("/required_collection", with(Map.of("dim", 2, "dtypes", "float16", "description", "of a laptop")));
@@ -79,8 +79,8 @@ class AdoptedNodeE2E {
 
     /** Runs the command and returns its output. */
     private String adopt() throws IOException {
-        Path folder = Repository.freshFolder("adopt");
-        LynseProcess command = LynseProcess.start("adopt", folder, Map.of(), List.of("cluster", "adopt", node.base(), "--url", cluster.base()));
+        Path directory = Repository.freshDirectory("adopt");
+        LynseProcess command = LynseProcess.start("adopt", directory, Map.of(), List.of("cluster", "adopt", node.base(), "--url", cluster.base()));
         assertThat(command.awaitExit()).as(command::output).isZero();
         return command.output();
     }

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 /** Tests the documented way to rebuild a stale replica from a copy of the primary's data directory, while clients write. */
 class CopiedDirectoryE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int ROWS_BEFORE = 200;
 
     private ReplicatedGroup group;
@@ -34,7 +34,7 @@ class CopiedDirectoryE2E {
     @BeforeEach
     void start() throws IOException {
         group = new ReplicatedGroup("copied-directory", 2).start();
-        rows = group.collection("rows");
+        rows = group.createCollection("rows");
         group.awaitState(group.member(1), "active");
     }
 
@@ -45,7 +45,7 @@ class CopiedDirectoryE2E {
 
     @Tag("long")
     @Test
-    void aReplicaIsRebuiltFromACopyOfItsPrimaryAndBecomesActiveByItself() throws IOException {
+    void replicaSeededFromCopiedDirectoryJoinsInSyncSet() throws IOException {
         Node primary = group.member(0);
         Node replica = group.member(1);
         var traffic = new Traffic(group.coordinator(), rows);
@@ -53,18 +53,18 @@ class CopiedDirectoryE2E {
             awaitRequests(traffic, ROWS_BEFORE);
             replica.stop();
             group.awaitState(replica, "stale");
-            snapshot(primary, replica.dataFolder());
+            snapshot(primary, replica.dataDirectory());
             awaitRequests(traffic, ROWS_BEFORE); // writes that the copy does not have
 
             replica.start().awaitReady();
-            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
                 assertThat(node(replica).path("state").asString()).isEqualTo("copied_node");
                 assertThat(node(replica).path("reason").asString()).contains(primary.uri(), "--adopt-copy");
             });
             assertThat(group.state(replica)).isEqualTo("stale");
             replica.stop();
 
-            Node adopted = adopting(replica);
+            Node adopted = withAdoptCopy(replica);
             try (adopted) {
                 adopted.start().awaitReady();
                 group.awaitState(adopted, "active");
@@ -89,53 +89,53 @@ class CopiedDirectoryE2E {
     /** The metadata owner is the only member of group {@code sg1}. */
     @Tag("long")
     @Test
-    void aCopyOfAnOwnerOfTheMetadataKeepsNoneOfIt() throws IOException {
+    void adoptedCopyOfAnOwnerDoesNotBecomeAnOwner() throws IOException {
         Node owner = group.owner();
-        Node copy = Node.shard("copy", FreePorts.find(1).getFirst(), group.folder());
-        snapshot(owner, copy.dataFolder());
+        Node copy = Node.shard("copy", FreePorts.find(1).getFirst(), group.directory());
+        snapshot(owner, copy.dataDirectory());
         Map<String, ?> added = Map.of("group", "sg1", "uri", copy.uri());
         try (copy) {
             copy.start().awaitReady();
-            ApiResponse refused = group.operate("add-replica", added);
-            assertThat(refused.status()).as("%s", refused).isEqualTo(409);
-            assertThat(refused.error()).contains("a copy of the data directory of " + owner.uri(), "--adopt-copy");
+            ApiResponse rejected = group.sendCommand("add-replica", added);
+            assertThat(rejected.status()).as("%s", rejected).isEqualTo(409);
+            assertThat(rejected.error()).contains("a copy of the data directory of " + owner.uri(), "--adopt-copy");
         }
-        Node adopted = adopting(copy);
+        Node adopted = withAdoptCopy(copy);
         try (adopted) {
             adopted.start().awaitReady();
-            group.done("add-replica", added);
-            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> info().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
-            assertThat(Files.list(adopted.dataFolder()).map(file -> file.getFileName().toString())).anyMatch(name -> name.startsWith("metadata.of-"));
+            group.awaitCommand("add-replica", added);
+            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> info().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
+            assertThat(Files.list(adopted.dataDirectory()).map(file -> file.getFileName().toString())).anyMatch(name -> name.startsWith("metadata.of-"));
             JsonNode owners = group.api().coordinatorStatus();
             assertThat(owners.toString()).contains(owner.uri()).doesNotContain("copied data directory");
-            group.done("switchover", Map.of("group", "sg1"));
+            group.awaitCommand("switchover", Map.of("group", "sg1"));
         }
     }
 
-    private static Node adopting(Node node) {
-        var environment = new HashMap<>(Node.SHORT_LIVED);
+    private static Node withAdoptCopy(Node node) {
+        var environment = new HashMap<>(Node.FAST_START_ENVIRONMENT);
         environment.put("LYNSE_ADOPT_COPY", "true");
-        return node.in(environment);
+        return node.withEnvironment(environment);
     }
 
     private static void awaitRequests(Traffic traffic, int more) {
         int before = traffic.requests();
-        await().atMost(PATIENCE).until(() -> traffic.requests() >= before + more || !traffic.isAlive());
+        await().atMost(TIMEOUT).until(() -> traffic.requests() >= before + more || !traffic.isAlive());
     }
 
     private JsonNode info() throws IOException {
         return group.api().clusterInfo();
     }
 
-    private JsonNode node(Node wanted) throws IOException {
-        return info().at("/shard_groups/0/nodes").valueStream().filter(node -> node.path("uri").asString().equals(wanted.uri())).findFirst().orElseThrow();
+    private JsonNode node(Node target) throws IOException {
+        return info().at("/shard_groups/0/nodes").valueStream().filter(status -> status.path("uri").asString().equals(target.uri())).findFirst().orElseThrow();
     }
 
     /** Copies the data directory atomically, like a disk snapshot. Files copied from a running node would be inconsistent, and the replica would then be rebuilt. */
     private static void snapshot(Node node, Path to) throws IOException {
         node.pause();
         try {
-            copy(node.dataFolder(), to);
+            copy(node.dataDirectory(), to);
         } finally {
             node.resume();
         }
@@ -151,7 +151,7 @@ class CopiedDirectoryE2E {
                 try {
                     if (Files.isDirectory(file)) copy(file, target);
                     else Files.copy(file, target);
-                } catch (NoSuchFileException dropped) {
+                } catch (NoSuchFileException deleted) {
                     assertThat(file).doesNotExist();
                 }
             }

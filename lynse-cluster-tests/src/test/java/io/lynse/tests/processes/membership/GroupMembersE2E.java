@@ -30,12 +30,12 @@ import tools.jackson.databind.JsonNode;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupMembersE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     private ReplicatedGroup group;
     private Node first;
     private Node second;
-    private Node loner;
+    private Node standalone;
     private Map<String, ?> rows;
 
     @BeforeAll
@@ -43,56 +43,56 @@ class GroupMembersE2E {
         // Tolerate short stalls without a failover, so that each test finds the group as the previous one left it.
         group = new ReplicatedGroup("group-members", 1, "--health-failures", "10").start();
         first = group.member(0);
-        second = Node.shard("second", FreePorts.find(1).getFirst(), group.folder()).start();
-        loner = Node.shard("loner", FreePorts.find(1).getFirst(), group.folder()).start();
+        second = Node.shard("second", FreePorts.find(1).getFirst(), group.directory()).start();
+        standalone = Node.shard("loner", FreePorts.find(1).getFirst(), group.directory()).start();
         second.awaitReady();
-        loner.awaitReady();
-        rows = group.collection("rows");
+        standalone.awaitReady();
+        rows = group.createCollection("rows");
     }
 
     @AfterAll
     void stop() {
         second.close();
-        loner.close();
+        standalone.close();
         group.close();
     }
 
     @Test
     @Order(1)
-    void whatCannotBeDoneIsRefusedAndChangesNothing() throws IOException {
-        loner.api().call("/create_database", Map.of("database_name", "own"));
-        assertRefused(409, group.operate("add-replica", named(loner)), "was written to by itself");
-        assertRefused(409, group.operate("add-replica", Map.of("group", "sg1", "uri", first.uri())), "is a member of shard group sg0");
-        assertRefused(400, group.operate("add-replica", Map.of("group", "sg0", "uri", "http://127.0.0.1:1")), "uri: http://127.0.0.1:1 does not answer");
-        assertRefused(404, group.operate("add-replica", Map.of("group", "sg9", "uri", second.uri())), "sg9");
-        assertRefused(409, group.operate("remove-replica", named(first)), "is the primary");
-        assertRefused(409, group.operate("mark-stale", named(first)), "is the primary");
-        assertRefused(409, group.operate("rebuild", named(first)), "is the primary");
-        assertRefused(400, group.operate("rebuild", named(second)), "uri: " + second.uri() + " is no member");
-        assertRefused(409, group.operate("switchover", Map.of("group", "sg0")), "no other active member");
-        assertRefused(409, group.operate("force-promote", Map.of("group", "sg0", "to", first.uri(), "accept_data_loss", true)), "switch over");
+    void invalidCommandsAreRejectedAndChangeNothing() throws IOException {
+        standalone.api().call("/create_database", Map.of("database_name", "own"));
+        assertRejected(409, group.sendCommand("add-replica", memberBody(standalone)), "was written to by itself");
+        assertRejected(409, group.sendCommand("add-replica", Map.of("group", "sg1", "uri", first.uri())), "is a member of shard group sg0");
+        assertRejected(400, group.sendCommand("add-replica", Map.of("group", "sg0", "uri", "http://127.0.0.1:1")), "uri: http://127.0.0.1:1 does not answer");
+        assertRejected(404, group.sendCommand("add-replica", Map.of("group", "sg9", "uri", second.uri())), "sg9");
+        assertRejected(409, group.sendCommand("remove-replica", memberBody(first)), "is the primary");
+        assertRejected(409, group.sendCommand("mark-stale", memberBody(first)), "is the primary");
+        assertRejected(409, group.sendCommand("rebuild", memberBody(first)), "is the primary");
+        assertRejected(400, group.sendCommand("rebuild", memberBody(second)), "uri: " + second.uri() + " is no member");
+        assertRejected(409, group.sendCommand("switchover", Map.of("group", "sg0")), "no other active member");
+        assertRejected(409, group.sendCommand("force-promote", Map.of("group", "sg0", "to", first.uri(), "accept_data_loss", true)), "switch over");
         assertThat(group.state(second)).isEmpty();
-        assertThat(group.state(loner)).isEmpty();
+        assertThat(group.state(standalone)).isEmpty();
     }
 
     @Test
     @Order(2)
-    void aGroupOfOneBecomesAGroupOfTwoWhileItIsWrittenTo() throws IOException {
+    void addsReplicaUnderLoad() throws IOException {
         underLoad(() -> {
-            group.done("add-replica", named(second));
-            group.done("add-replica", named(second));
+            group.awaitCommand("add-replica", memberBody(second));
+            group.awaitCommand("add-replica", memberBody(second));
             group.awaitState(second, "active");
         });
     }
 
     @Test
     @Order(3)
-    void aReplicaIsRebuiltWhileTheGroupIsWrittenTo() throws IOException {
+    void rebuildsReplicaUnderLoad() throws IOException {
         underLoad(() -> {
-            group.done("rebuild", named(second));
-            await().atMost(PATIENCE).until(() -> second.output().contains("an operator has it rebuilt"));
+            group.awaitCommand("rebuild", memberBody(second));
+            await().atMost(TIMEOUT).until(() -> second.output().contains("an operator has it rebuilt"));
             group.awaitState(second, "active");
-            group.done("mark-stale", named(second));
+            group.awaitCommand("mark-stale", memberBody(second));
             group.awaitState(second, "active");
         });
     }
@@ -100,11 +100,11 @@ class GroupMembersE2E {
     @Test
     @Order(4)
     void anOperatorSwitchesOverAndNoRequestFails() throws IOException {
-        Map<String, ?> written = group.collection("switched_over");
+        Map<String, ?> written = group.createCollection("switched_over");
         var traffic = new Traffic(group.coordinator(), written);
         try (traffic) {
-            await().atMost(PATIENCE).until(() -> traffic.requests() > 20 || !traffic.isAlive());
-            group.done("switchover", Map.of("group", "sg0")); // a retry after a lost response would switch back, so the next two switchovers name their target
+            await().atMost(TIMEOUT).until(() -> traffic.requests() > 20 || !traffic.isAlive());
+            group.awaitCommand("switchover", Map.of("group", "sg0")); // a retry after a lost response would switch back, so the next two switchovers name their target
             assertSwitchesOverTo(first);
             assertSwitchesOverTo(second);
         }
@@ -113,60 +113,60 @@ class GroupMembersE2E {
     }
 
     private void assertSwitchesOverTo(Node next) {
-        JsonNode done = group.done("switchover", Map.of("group", "sg0", "to", next.uri()));
-        assertThat(done.path("primary").asString()).isEqualTo(next.uri());
-        assertThat(done.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
+        JsonNode result = group.awaitCommand("switchover", Map.of("group", "sg0", "to", next.uri()));
+        assertThat(result.path("primary").asString()).isEqualTo(next.uri());
+        assertThat(result.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
     }
 
     @Test
     @Order(5)
-    void aMemberThatWasTakenOutCanComeBack() throws IOException {
+    void removedMemberCanRejoin() throws IOException {
         underLoad(() -> {
-            group.done("remove-replica", named(first));
+            group.awaitCommand("remove-replica", memberBody(first));
             assertThat(group.state(first)).isEmpty();
-            group.done("remove-replica", named(first));
+            group.awaitCommand("remove-replica", memberBody(first));
         });
         underLoad(() -> {
-            group.done("add-replica", named(first));
+            group.awaitCommand("add-replica", memberBody(first));
             group.awaitState(first, "active");
         });
     }
 
     @Test
     @Order(6)
-    void ofAReplicaThatIsAwayOperatorsHearWhy() throws IOException {
+    void reportsWhyAReplicaIsUnavailable() throws IOException {
         first.kill();
         underLoad(() -> group.awaitState(first, "stale"));
-        awaitTold("Replica becomes stale");
+        awaitDocumentedReason("Replica becomes stale");
         // Simulates a firewall that lets only the node's HTTP port through.
-        HttpServer httpAlone = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()), 0);
-        httpAlone.createContext("/healthz", exchange -> {
+        HttpServer httpOnly = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()), 0);
+        httpOnly.createContext("/healthz", exchange -> {
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
-        httpAlone.start();
+        httpOnly.start();
         try {
-            awaitTold("A node answers by HTTP alone");
+            awaitDocumentedReason("A node answers by HTTP alone");
         } finally {
-            httpAlone.stop(0);
+            httpOnly.stop(0);
         }
     }
 
-    private void awaitTold(String symptom) {
-        await().atMost(PATIENCE).untilAsserted(() -> Troubleshooting.assertTold(symptom, group.api().get("/cluster_info").orFail("info").params().path("degraded_reasons").toString()));
+    private void awaitDocumentedReason(String symptom) {
+        await().atMost(TIMEOUT).untilAsserted(() -> Troubleshooting.assertDocumented(symptom, group.api().get("/cluster_info").orFail("info").params().path("degraded_reasons").toString()));
     }
 
     @Test
     @Order(7)
-    void aStaleMemberIsPromotedByForceAloneAndOnlyByWhomAcceptsTheLoss() throws IOException {
+    void promotingStaleMemberRequiresForceAndAcceptedDataLoss() throws IOException {
         second.kill();
         first.start().awaitReady();
         Map<String, ?> forced = Map.of("group", "sg0", "to", first.uri());
-        await().atMost(PATIENCE).untilAsserted(() -> assertRefused(400, group.operate("force-promote", forced), "accept_data_loss", "LSN", "lost for good"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertRejected(400, group.sendCommand("force-promote", forced), "accept_data_loss", "LSN", "lost for good"));
         assertThat(group.state(first)).isEqualTo("stale");
-        JsonNode done = group.done("force-promote", RequestBodies.merge(forced, Map.of("accept_data_loss", true)));
-        assertThat(done.path("primary").asString()).isEqualTo(first.uri());
-        assertThat(done.path("unconfirmed").toString()).contains(second.uri());
+        JsonNode result = group.awaitCommand("force-promote", RequestBodies.merge(forced, Map.of("accept_data_loss", true)));
+        assertThat(result.path("primary").asString()).isEqualTo(first.uri());
+        assertThat(result.path("unconfirmed").toString()).contains(second.uri());
         assertThat(group.coordinator().output()).contains("was promoted to epoch");
         assertThat(group.promotions("forced")).isPositive();
         underLoad(() -> {
@@ -175,13 +175,13 @@ class GroupMembersE2E {
         });
     }
 
-    private static Map<String, ?> named(Node node) {
+    private static Map<String, ?> memberBody(Node node) {
         return Map.of("group", "sg0", "uri", node.uri());
     }
 
-    private static void assertRefused(int status, ApiResponse answer, String... words) {
-        assertThat(answer.status()).as("%s", answer).isEqualTo(status);
-        assertThat(answer.error()).contains(words);
+    private static void assertRejected(int status, ApiResponse response, String... fragments) {
+        assertThat(response.status()).as("%s", response).isEqualTo(status);
+        assertThat(response.error()).contains(fragments);
     }
 
     /** Runs the steps under load. No request may fail, and all acknowledged rows must exist afterwards. */

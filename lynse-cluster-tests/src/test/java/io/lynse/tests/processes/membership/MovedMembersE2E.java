@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests members that get a new address and keep their data: first a replica, then a primary without replicas. */
 class MovedMembersE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     private ReplicatedGroup group;
     private Map<String, ?> rows;
@@ -29,7 +29,7 @@ class MovedMembersE2E {
     @BeforeEach
     void start() throws IOException {
         group = new ReplicatedGroup("moved-members", 2).start();
-        rows = group.collection("rows");
+        rows = group.createCollection("rows");
         group.awaitState(group.member(1), "active");
     }
 
@@ -40,27 +40,27 @@ class MovedMembersE2E {
 
     @Tag("long")
     @Test
-    void aMemberIsFollowedToItsNewAddress() throws IOException {
+    void memberCanMoveToANewAddress() throws IOException {
         write();
         Node primary = group.member(0);
         Node replica = group.member(1);
-        try (Node replicaThere = elsewhere(replica); Node primaryThere = elsewhere(primary)) {
-            ApiResponse early = group.operate("move", moved(replica, replicaThere));
+        try (Node movedReplica = onNewPort(replica); Node movedPrimary = onNewPort(primary)) {
+            ApiResponse early = group.sendCommand("move", moveBody(replica, movedReplica));
             assertThat(early.status()).as("%s", early).isEqualTo(409);
             assertThat(early.error()).contains(replica.uri(), "still answers there");
             replica.stop();
             write();
-            replicaThere.start().awaitReady();
-            group.done("move", moved(replica, replicaThere));
-            group.done("move", moved(replica, replicaThere));
-            group.awaitState(replicaThere, "active");
+            movedReplica.start().awaitReady();
+            group.awaitCommand("move", moveBody(replica, movedReplica));
+            group.awaitCommand("move", moveBody(replica, movedReplica));
+            group.awaitState(movedReplica, "active");
             assertThat(group.state(replica)).isEmpty();
 
-            group.done("remove-replica", Map.of("group", "sg0", "uri", replicaThere.uri()));
+            group.awaitCommand("remove-replica", Map.of("group", "sg0", "uri", movedReplica.uri()));
             primary.stop();
-            primaryThere.start().awaitReady();
-            group.done("move", moved(primary, primaryThere));
-            group.awaitState(primaryThere, "primary");
+            movedPrimary.start().awaitReady();
+            group.awaitCommand("move", moveBody(primary, movedPrimary));
+            group.awaitState(movedPrimary, "primary");
             assertThat(group.promotions("moved")).isOne();
             write();
             assertThat(group.count(rows)).isEqualTo(written);
@@ -69,19 +69,19 @@ class MovedMembersE2E {
 
     /** The restarted replica waits for the primary as its witness, so neither is promoted until the address is changed. */
     @Test
-    void aPrimaryIsFollowedToItsNewAddressAfterTheWholeGroupRestarted() throws IOException {
+    void primaryCanMoveAfterAllMembersRestarted() throws IOException {
         write();
         Node primary = group.member(0);
         Node replica = group.member(1);
-        try (Node primaryThere = elsewhere(primary)) {
+        try (Node movedPrimary = onNewPort(primary)) {
             replica.kill();
             primary.kill();
             replica.start().awaitReady();
-            primaryThere.start().awaitReady();
+            movedPrimary.start().awaitReady();
 
-            group.done("move", moved(primary, primaryThere));
+            group.awaitCommand("move", moveBody(primary, movedPrimary));
 
-            group.awaitState(primaryThere, "primary", "active");
+            group.awaitState(movedPrimary, "primary", "active");
             group.awaitState(replica, "primary", "active");
             write();
             assertThat(group.count(rows)).isEqualTo(written);
@@ -89,16 +89,16 @@ class MovedMembersE2E {
     }
 
     /** Returns the same node, with the same data directory, on another port. */
-    private Node elsewhere(Node node) throws IOException {
-        return Node.shard(node.name(), FreePorts.find(1).getFirst(), group.folder());
+    private Node onNewPort(Node node) throws IOException {
+        return Node.shard(node.name(), FreePorts.find(1).getFirst(), group.directory());
     }
 
-    private static Map<String, ?> moved(Node from, Node to) {
+    private static Map<String, ?> moveBody(Node from, Node to) {
         return Map.of("group", "sg0", "from", from.uri(), "to", to.uri());
     }
 
     private void write() {
         Map<String, ?> row = RequestBodies.merge(rows, Map.of("ids", List.of(written++), "vectors", List.of(List.of(1, written))));
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> group.api().post("/upsert", row).status() == 200);
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> group.api().post("/upsert", row).status() == 200);
     }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
-import io.lynse.tests.processes.AlteredFile;
+import io.lynse.tests.processes.FileCorruption;
 import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.Traffic;
 import java.io.IOException;
@@ -30,7 +30,7 @@ class SwitchoverE2E {
     private static final int CLIENTS = 3;
     private static final int ROUNDS = 3;
     private static final int WARM_REQUESTS = 500;
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int OLD_ROWS = 20_000;
     private static final int FIRST_OLD_ROW = 1_000_000; // above the ids that the traffic writes
 
@@ -38,7 +38,7 @@ class SwitchoverE2E {
 
     @BeforeAll
     void start() throws IOException {
-        var environment = new HashMap<>(Node.SHORT_LIVED);
+        var environment = new HashMap<>(Node.FAST_START_ENVIRONMENT);
         environment.put("LYNSE_STOP_WAIT", "60s");
         group = new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10").start(); // tolerate short stalls without a failover
     }
@@ -54,9 +54,9 @@ class SwitchoverE2E {
         underLoad("operator", () -> {
             for (int round = 0; round < ROUNDS; round++) {
                 Node next = replica();
-                JsonNode done = group.done("switchover", round == 0 ? Map.of("group", "sg0") : Map.of("group", "sg0", "to", next.uri()));
-                assertThat(done.path("primary").asString()).isEqualTo(next.uri());
-                assertThat(done.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
+                JsonNode result = group.awaitCommand("switchover", round == 0 ? Map.of("group", "sg0") : Map.of("group", "sg0", "to", next.uri()));
+                assertThat(result.path("primary").asString()).isEqualTo(next.uri());
+                assertThat(result.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
                 group.awaitState(replica(), "active");
             }
         });
@@ -65,7 +65,7 @@ class SwitchoverE2E {
 
     /** Mimics a rolling restart of a StatefulSet. The primary is stopped as soon as the replica is ready, although the replica may not have caught up. */
     @Test
-    void aPrimaryThatIsStoppedWaitsForItsStaleReplicaHandsOverAndIsActiveAgainWhenItIsBack() throws IOException {
+    void stoppingPrimaryWaitsForStaleReplicaThenHandsOver() throws IOException {
         underLoad("rolling", () -> {
             Node old = primary();
             Node next = replica();
@@ -82,7 +82,7 @@ class SwitchoverE2E {
     }
 
     @Test
-    void aKilledPrimaryComesBackAsAReplicaAndFollowsItsSuccessorWhenThatIsKilled() throws IOException {
+    void killedPrimaryRejoinsAsReplicaAndCanBePromotedAgain() throws IOException {
         underLoad("killed", () -> {
             for (int round = 0; round < 2; round++) {
                 Node old = primary();
@@ -99,38 +99,38 @@ class SwitchoverE2E {
 
     /** Clients write to and read from the corrupted collection throughout. */
     @Test
-    void aPrimaryWhoseFileWasAlteredHandsOverAndIsFilledByItsSuccessor() throws IOException {
-        Map<String, ?> altered = group.collection("altered");
+    void corruptPrimaryHandsOverAndIsRebuilt() throws IOException {
+        Map<String, ?> corrupted = group.createCollection("altered");
         List<Integer> ids = IntStream.range(FIRST_OLD_ROW, FIRST_OLD_ROW + OLD_ROWS).boxed().toList();
-        group.api().call("/upsert", RequestBodies.merge(altered, Map.of("ids", ids, "vectors", ids.stream().map(id -> List.of(id, 1)).toList())));
+        group.api().call("/upsert", RequestBodies.merge(corrupted, Map.of("ids", ids, "vectors", ids.stream().map(id -> List.of(id, 1)).toList())));
         Node old = primary();
         Node next = replica();
         group.awaitState(next, "active");
-        group.api().call("/checkpoint", altered);
+        group.api().call("/checkpoint", corrupted);
         int before = old.output().length();
-        var traffic = new Traffic(group.coordinator(), altered);
+        var traffic = new Traffic(group.coordinator(), corrupted);
         try (traffic) {
             underLoad("damaged", () -> {
-                await("a file is corrupted").atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> AlteredFile.largestOf(old.dataFolder().resolve("collections")));
+                await("a file is corrupted").atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> FileCorruption.flipBitInLargestFile(old.dataDirectory().resolve("collections")));
                 group.awaitState(next, "primary");
-                await().atMost(PATIENCE).until(() -> old.output().substring(before).contains("copy replaced by fetched files"));
+                await().atMost(TIMEOUT).until(() -> old.output().substring(before).contains("copy replaced by fetched files"));
                 group.awaitState(old, "active");
             });
         }
         assertThat(group.promotions("damaged")).isPositive();
-        assertThat(group.count(altered)).isEqualTo(OLD_ROWS + traffic.requests() / 2);
-        group.awaitSameRows(altered);
+        assertThat(group.count(corrupted)).isEqualTo(OLD_ROWS + traffic.requests() / 2);
+        group.awaitSameRows(corrupted);
     }
 
     /** Runs the steps under load, and checks that all acknowledged rows exist afterwards. */
     private void underLoad(String name, ReplicatedGroup.Steps steps) throws IOException {
         var clients = new ArrayList<Traffic>();
         var collections = new ArrayList<Map<String, ?>>();
-        for (int i = 0; i < CLIENTS; i++) collections.add(group.collection(name + i));
+        for (int i = 0; i < CLIENTS; i++) collections.add(group.createCollection(name + i));
         for (Map<String, ?> collection : collections) clients.add(new Traffic(group.coordinator(), collection));
         try {
             // Warm up first, because cold code is slower than a switchover.
-            await().atMost(PATIENCE).until(() -> clients.stream().allMatch(client -> client.requests() >= WARM_REQUESTS || !client.isAlive()));
+            await().atMost(TIMEOUT).until(() -> clients.stream().allMatch(client -> client.requests() >= WARM_REQUESTS || !client.isAlive()));
             steps.run();
         } finally {
             for (Traffic client : clients) client.close();

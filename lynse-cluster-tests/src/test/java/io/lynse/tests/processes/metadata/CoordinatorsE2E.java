@@ -36,7 +36,7 @@ class CoordinatorsE2E {
 
     private static final String LEASE_SECS = System.getProperty("lynse.lease", "10");
     private static final Duration LEASE = Duration.ofMillis((long) (1000 * Double.parseDouble(LEASE_SECS)));
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final Map<String, Object> ROWS = Map.of("database_name", "ha", "collection_name", "rows");
 
     private Cluster cluster;
@@ -66,9 +66,9 @@ class CoordinatorsE2E {
 
     @Test
     @Order(1)
-    void aStandbyServesDataAndSendsControlRequestsOn() throws IOException {
-        second.api().decided("/create_database", Map.of("database_name", "ha"));
-        second.api().decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
+    void standbyServesDataAndForwardsControlRequests() throws IOException {
+        second.api().callWithRetry("/create_database", Map.of("database_name", "ha"));
+        second.api().callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
         second.api().call("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of(1_000_000), "vectors", List.of(List.of(1, 1)))));
         assertThat(first.api().call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1, 1), "k", 1))).at("/items/ids/0").asInt()).isEqualTo(1_000_000);
         assertThat(status(second).at("/leader/leader_uri").asString()).isEqualTo(first.uri());
@@ -76,37 +76,37 @@ class CoordinatorsE2E {
 
     @Test
     @Order(2)
-    void aLeaderThatSleptChangesNothingWhenItWakesUp() throws IOException {
+    void pausedLeaderChangesNothingWhenResumed() throws IOException {
         long before = leaseEpoch(second);
         first.pause();
         // This request is sent while the process is paused, and is handled when it resumes.
         CompletableFuture<ApiResponse> late = CompletableFuture.supplyAsync(() -> create(first, "late"));
         Duration takeover = awaitLeadership(second);
         print("leader paused: takeover after %d ms, with a lease of %d ms", takeover.toMillis(), LEASE.toMillis());
-        second.api().decided("/create_database", Map.of("database_name", "meanwhile"));
-        JsonNode led = info(second);
+        second.api().callWithRetry("/create_database", Map.of("database_name", "meanwhile"));
+        JsonNode afterTakeover = info(second);
         first.resume();
         awaitRole(first, "standby");
         // The deposed leader forwards it to the new leader, like any other request.
         assertThat(late.join().status()).as("%s", late.join()).isIn(200, 503);
         assertThat(isLeader(second)).isTrue();
         assertThat(leaseEpoch(second)).isEqualTo(before + 1);
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(info(first).at("/databases")).contains(Api.JSON.getNodeFactory().stringNode("meanwhile")));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(info(first).at("/databases")).contains(Api.JSON.getNodeFactory().stringNode("meanwhile")));
         for (int group = 0; group < 3; group++) {
-            assertThat(info(second).at("/shard_groups/" + group + "/primary_epoch")).isEqualTo(led.at("/shard_groups/" + group + "/primary_epoch"));
+            assertThat(info(second).at("/shard_groups/" + group + "/primary_epoch")).isEqualTo(afterTakeover.at("/shard_groups/" + group + "/primary_epoch"));
         }
-        await().atMost(PATIENCE).until(() -> first.output().contains("this coordinator leads no more"));
+        await().atMost(TIMEOUT).until(() -> first.output().contains("this coordinator leads no more"));
     }
 
     /** The remaining coordinator is the one that was paused, so no new one needs to be started. */
     @Test
     @Order(3)
-    void whenTheLeaderIsKilledAStandbyLeadsAndDataRequestsGoOn() throws IOException {
+    void standbyTakesOverFromKilledLeaderWithoutFailedRequests() throws IOException {
         long before = leaseEpoch(second);
         Duration takeover;
         Traffic traffic = new Traffic(first, ROWS);
         try (traffic) {
-            await().atMost(PATIENCE).until(() -> traffic.requests() > 20);
+            await().atMost(TIMEOUT).until(() -> traffic.requests() > 20);
             second.kill();
             takeover = awaitLeadership(first);
         }
@@ -114,25 +114,25 @@ class CoordinatorsE2E {
                 takeover.toMillis(), LEASE.toMillis(), traffic.requests(), traffic.longest().toMillis());
         assertThat(leaseEpoch(first)).isEqualTo(before + 1);
         assertThat(traffic.longest()).isLessThan(LEASE);
-        first.api().decided("/create_database", Map.of("database_name", "after_the_kill"));
+        first.api().callWithRetry("/create_database", Map.of("database_name", "after_the_kill"));
         awaitRole(first, "single");
     }
 
     @Test
     @Order(4)
-    void theLastOneEndsWhenItIsTold() {
+    void lastCoordinatorExitsOnSigterm() {
         assertThat(first.stop()).as("exit code").isIn(0, 143);
     }
 
     @Tag("long")
     @Test
     @Order(5)
-    void whenTheLeaderIsStoppedAStandbyLeadsAtOnce() throws IOException {
+    void standbyTakesOverImmediatelyFromStoppedLeader() throws IOException {
         first = startCoordinator("c1-again", "c1");
         awaitLeadership(first);
         second = startCoordinator("c2-again", "c2");
         awaitRole(second, "standby");
-        await().atMost(PATIENCE).until(() -> !status(second).has("warning")); // for one lease, the killed process with the same id may still count as alive
+        await().atMost(TIMEOUT).until(() -> !status(second).has("warning")); // for one lease, the killed process with the same id may still count as alive
         long before = leaseEpoch(second);
         CompletableFuture<Integer> stopped = CompletableFuture.supplyAsync(first::stop);
         Duration takeover = awaitLeadership(second);
@@ -146,19 +146,19 @@ class CoordinatorsE2E {
     @Tag("long")
     @Test
     @Order(6)
-    void aSecondProcessOfOneIdNeverLeads() throws IOException {
+    void secondProcessWithSameIdDoesNotBecomeLeader() throws IOException {
         first = startCoordinator("c1-once-more", "c1");
         awaitRole(first, "standby");
         Node twin = startCoordinator("c1-twin", "c1");
         awaitRole(twin, "standby");
-        await().atMost(PATIENCE).untilAsserted(
+        await().atMost(TIMEOUT).untilAsserted(
                 () -> assertThat(status(twin).path("warning").asString()).contains("another process with coordinator id c1", first.uri(), "--coordinator-id"));
         assertThat(twin.output()).contains("another process with this --coordinator-id is running");
         second.kill();
         awaitLeadership(first);
         assertThat(isLeader(twin)).isFalse();
-        await().atMost(PATIENCE).until(() -> status(twin).at("/leader/leader_uri").asString().equals(first.uri())); // each coordinator learns of the new leader independently
-        twin.api().decided("/create_database", Map.of("database_name", "by_the_twin"));
+        await().atMost(TIMEOUT).until(() -> status(twin).at("/leader/leader_uri").asString().equals(first.uri())); // each coordinator learns of the new leader independently
+        twin.api().callWithRetry("/create_database", Map.of("database_name", "by_the_twin"));
         // The killed process is dead, not just unresponsive, so only one process has this id.
         first.kill();
         awaitLeadership(twin);
@@ -185,7 +185,7 @@ class CoordinatorsE2E {
         return coordinator.api().clusterInfo();
     }
 
-    private static void print(String text, Object... figures) {
-        System.out.printf(text + "%n", figures);
+    private static void print(String text, Object... values) {
+        System.out.printf(text + "%n", values);
     }
 }

@@ -27,7 +27,7 @@ class ManyCollectionsE2E {
 
     private static final int COLLECTIONS = 1000;
     private static final int CLIENTS = 8;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private Cluster cluster;
     private Node first;
@@ -43,19 +43,19 @@ class ManyCollectionsE2E {
     }
 
     @AfterEach
-    void end() {
+    void stop() {
         cluster.close();
     }
 
     @Test
-    void areCreatedAtTheSameTimeAndKnownToANewCoordinatorInSeconds() throws Exception {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> first.api().post("/create_database", Map.of("database_name", "db")).status() == 200);
+    void newCoordinatorSeesAllConcurrentlyCreatedCollections() throws Exception {
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> first.api().post("/create_database", Map.of("database_name", "db")).status() == 200);
         createAll();
 
-        long begun = System.nanoTime();
+        long start = System.nanoTime();
         second.start().awaitReady();
         long ready = System.nanoTime();
-        System.out.printf("%,d collections: a new coordinator was ready after %.1f s%n", COLLECTIONS, (ready - begun) / 1e9);
+        System.out.printf("%,d collections: a new coordinator was ready after %.1f s%n", COLLECTIONS, (ready - start) / 1e9);
 
         assertThat(names(second)).hasSize(COLLECTIONS);
         JsonNode tables = second.api().get("/cluster_info").orFail("/cluster_info").params();
@@ -67,9 +67,9 @@ class ManyCollectionsE2E {
 
     private void createAll() throws InterruptedException, ExecutionException {
         try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-            List<Future<ApiResponse>> answers = IntStream.range(0, COLLECTIONS).mapToObj(i -> clients.submit(() ->
+            List<Future<ApiResponse>> responses = IntStream.range(0, COLLECTIONS).mapToObj(i -> clients.submit(() ->
                     first.api().post("/required_collection", Map.of("database_name", "db", "collection_name", "c" + i, "dim", 1)))).toList();
-            for (Future<ApiResponse> answer : answers) assertThat(answer.get().status()).as("%s", answer.get()).isEqualTo(200);
+            for (Future<ApiResponse> response : responses) assertThat(response.get().status()).as("%s", response.get()).isEqualTo(200);
         }
     }
 

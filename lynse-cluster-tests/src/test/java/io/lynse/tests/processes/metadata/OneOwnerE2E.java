@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("long")
 class OneOwnerE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final Map<String, Object> ROWS = Map.of("database_name", "kept", "collection_name", "rows");
 
     private Cluster cluster;
@@ -43,20 +43,20 @@ class OneOwnerE2E {
     }
 
     @AfterEach
-    void end() {
+    void stop() {
         cluster.close();
     }
 
     @Test
     void theMetadataOfAWipedOwnerIsRecoveredFromTheCache() throws IOException {
         owner.kill();
-        Repository.deleteAll(owner.dataFolder());
+        Repository.deleteAll(owner.dataDirectory());
         owner.start().awaitReady();
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(metadata().path("degraded_reasons").toString()).contains("metadata recover --from-cache"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().path("degraded_reasons").toString()).contains("metadata recover --from-cache"));
         upsert("without");
-        ApiResponse refused = coordinator.api().post("/create_database", Map.of("database_name", "more"));
-        assertThat(refused.status()).isEqualTo(503);
-        assertThat(refused.error()).contains(owner.uri(), "go on");
+        ApiResponse rejected = coordinator.api().post("/create_database", Map.of("database_name", "more"));
+        assertThat(rejected.status()).isEqualTo(503);
+        assertThat(rejected.error()).contains(owner.uri(), "go on");
         assertThat(coordinator.api().get("/metrics").text()).contains("lynse_metadata_degraded 1.0", "lynse_meta_decides 0.0");
 
         coordinator.stop();
@@ -64,11 +64,11 @@ class OneOwnerE2E {
         assertThat(coordinator.awaitExit()).isEqualTo(1);
         assertThat(coordinator.output()).contains("metadata recover --from-cache");
 
-        Ended asked = recover();
-        assertThat(asked.code()).as(asked.output()).isNotZero();
-        String confirm = asked.output().replaceAll("(?s).*--confirm-cluster (\\S+).*", "$1");
-        Ended done = recover("--confirm-cluster", confirm);
-        assertThat(done.code()).as(done.output()).isZero();
+        Exit unconfirmed = recover();
+        assertThat(unconfirmed.code()).as(unconfirmed.output()).isNotZero();
+        String confirm = unconfirmed.output().replaceAll("(?s).*--confirm-cluster (\\S+).*", "$1");
+        Exit confirmed = recover("--confirm-cluster", confirm);
+        assertThat(confirmed.code()).as(confirmed.output()).isZero();
 
         coordinator.start().awaitReady();
         awaitCreated("again");
@@ -79,24 +79,24 @@ class OneOwnerE2E {
 
     @Test
     void oneOwnerBecomesThreeAndOneAgain() throws IOException {
-        change(owner.uri(), cluster.primary(0).uri(), cluster.primary(1).uri());
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(metadata().path("healthy_owners").asInt()).isEqualTo(3));
+        changeOwners(owner.uri(), cluster.primary(0).uri(), cluster.primary(1).uri());
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().path("healthy_owners").asInt()).isEqualTo(3));
         assertThat(metadata().path("mode").asString()).isEqualTo("replicated");
         assertThat(metadata().path("warnings").toString()).contains("changes nothing");
         assertThat(coordinator.api().post("/cluster/change-owners", Map.of("owners", List.of(owner.uri(), cluster.primary(0).uri()))).status()).isEqualTo(400);
         owner.kill();
         awaitCreated("without_the_first");
         owner.start().awaitReady();
-        change(cluster.primary(1).uri());
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(metadata().path("mode").asString()).isEqualTo("single"));
+        changeOwners(cluster.primary(1).uri());
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().path("mode").asString()).isEqualTo("single"));
         owner.kill();
         awaitCreated("with_the_last_alone");
         upsert("after");
         assertThat(read("before")).isNotEmpty();
     }
 
-    private void change(String... uris) {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class)
+    private void changeOwners(String... uris) {
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> coordinator.api().post("/cluster/change-owners", Map.of("owners", List.of(uris))).status() == 200);
     }
 
@@ -105,7 +105,7 @@ class OneOwnerE2E {
     }
 
     private void upsert(String id) {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api()
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api()
                 .post("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of(id), "vectors", List.of(List.of(1.0))))).status() == 200);
     }
 
@@ -114,18 +114,18 @@ class OneOwnerE2E {
     }
 
     private void awaitCreated(String database) {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class)
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> coordinator.api().post("/create_database", Map.of("database_name", database)).status() == 200);
     }
 
     /** The exit code and output of a command. */
-    private record Ended(int code, String output) {}
+    private record Exit(int code, String output) {}
 
-    private Ended recover(String... more) throws IOException {
+    private Exit recover(String... more) throws IOException {
         List<String> arguments = Stream.concat(Stream.of("metadata", "recover", "--from-cache", "--cluster-config", "./cluster.json", "--cluster-state", "./cluster_state.cache.json"), Stream.of(more)).toList();
-        try (LynseProcess process = LynseProcess.start("recover", cluster.folder(), Map.of(), arguments)) {
+        try (LynseProcess process = LynseProcess.start("recover", cluster.directory(), Map.of(), arguments)) {
             int code = process.awaitExit();
-            return new Ended(code, process.output());
+            return new Exit(code, process.output());
         }
     }
 }

@@ -40,9 +40,9 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OwnersLostE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final Duration GAP_MAX = Duration.ofSeconds(15);
-    private static final Duration REFUSAL_MAX = Duration.ofSeconds(10);
+    private static final Duration REJECTION_TIME_MAX = Duration.ofSeconds(10);
     private static final Map<String, Object> ROWS = Map.of("database_name", "kept", "collection_name", "rows");
 
     private final List<Node> owners = new ArrayList<>();
@@ -55,109 +55,109 @@ class OwnersLostE2E {
         for (int i = 0; i < 3; i++) owners.add(cluster.node("owner" + i));
         coordinator = cluster.coordinator();
         cluster.start().awaitReady();
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api().post("/create_database", Map.of("database_name", "kept")).status() == 200);
-        coordinator.api().decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api().post("/create_database", Map.of("database_name", "kept")).status() == 200);
+        coordinator.api().callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
     }
 
     @AfterAll
-    void end() {
+    void stop() {
         cluster.close();
     }
 
     @Test
-    void controlRequestsGoOnWithoutTheLeader() throws IOException {
-        try (ControlLoad load = ControlLoad.start(coordinator.api())) {
-            awaitMore(load, 20);
+    void controlRequestsSurviveLossOfTheRaftLeader() throws IOException {
+        try (MetadataLoad load = MetadataLoad.start(coordinator.api())) {
+            awaitMoreSuccesses(load, 20);
             killAndRestart(load, leader());
-            assertFailuresAreClear(load);
+            assertFailuresAreExplicit(load);
         }
     }
 
     @Test
-    void controlRequestsGoOnWithoutAnyOneOwner() throws IOException {
-        try (ControlLoad load = ControlLoad.start(coordinator.api())) {
-            awaitMore(load, 20);
+    void controlRequestsSurviveLossOfAnyOneOwner() throws IOException {
+        try (MetadataLoad load = MetadataLoad.start(coordinator.api())) {
+            awaitMoreSuccesses(load, 20);
             for (Node owner : owners) killAndRestart(load, owner);
-            assertFailuresAreClear(load);
+            assertFailuresAreExplicit(load);
         }
     }
 
-    private void killAndRestart(ControlLoad load, Node owner) throws IOException {
-        boolean led = owner.equals(leader());
+    private void killAndRestart(MetadataLoad load, Node owner) throws IOException {
+        boolean wasLeader = owner.equals(leader());
         long killed = System.nanoTime();
         owner.kill();
-        awaitMore(load, 20);
+        awaitMoreSuccesses(load, 20);
         Duration gap = load.longestGap(killed);
-        System.out.printf("%s killed%s: longest gap %d ms%n", owner.name(), led ? ", the leader" : "", gap.toMillis());
+        System.out.printf("%s killed%s: longest gap %d ms%n", owner.name(), wasLeader ? ", the leader" : "", gap.toMillis());
         assertThat(gap).isLessThan(GAP_MAX);
         owner.start().awaitReady();
-        await().atMost(PATIENCE).until(() -> isOwner(owner));
+        await().atMost(TIMEOUT).until(() -> isOwner(owner));
     }
 
-    private static void assertFailuresAreClear(ControlLoad load) {
-        System.out.printf("%d control requests, failed: %s%n", load.count(), load.failures());
+    private static void assertFailuresAreExplicit(MetadataLoad load) {
+        System.out.printf("%d control requests, failed: %s%n", load.successCount(), load.failures());
         assertThat(load.failures()).allMatch(failure -> failure.status() == 503 || failure.status() == 504);
     }
 
-    private static void awaitMore(ControlLoad load, int more) {
-        int enough = load.count() + more;
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> load.count() >= enough);
+    private static void awaitMoreSuccesses(MetadataLoad load, int more) {
+        int target = load.successCount() + more;
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> load.successCount() >= target);
     }
 
     @Test
-    void withoutAMajorityChangesAreRefusedAndRowsAreStillServed() throws IOException {
-        Node left = leader();
-        List<Node> lost = owners.stream().filter(owner -> !owner.equals(left)).toList();
+    void withoutQuorumChangesAreRejectedAndRowsAreStillServed() throws IOException {
+        Node survivor = leader();
+        List<Node> lost = owners.stream().filter(owner -> !owner.equals(survivor)).toList();
         lost.forEach(Node::kill);
         for (int i = 0; i < 3; i++) {
-            long asked = System.nanoTime();
-            ApiResponse answer = coordinator.api().post("/create_database", Map.of("database_name", "more" + i));
-            long took = millisSince(asked);
-            System.out.printf("two of three owners lost: %d after %d ms: %s%n", answer.status(), took, answer.text());
-            assertThat(took).isLessThan(REFUSAL_MAX.toMillis());
+            long sentAt = System.nanoTime();
+            ApiResponse response = coordinator.api().post("/create_database", Map.of("database_name", "more" + i));
+            long took = millisSince(sentAt);
+            System.out.printf("two of three owners lost: %d after %d ms: %s%n", response.status(), took, response.text());
+            assertThat(took).isLessThan(REJECTION_TIME_MAX.toMillis());
             // A proposal that the leader logged before it noticed the lost quorum may still be committed later.
-            assertThat(answer.status()).isIn(i == 0 ? List.of(503, 504) : List.of(503));
-            assertThat(answer.error()).contains(lost.getFirst().uri(), lost.getLast().uri());
-            if (i > 0) Troubleshooting.assertTold("Metadata owner is unreachable", answer.error());
+            assertThat(response.status()).isIn(i == 0 ? List.of(503, 504) : List.of(503));
+            assertThat(response.error()).contains(lost.getFirst().uri(), lost.getLast().uri());
+            if (i > 0) Troubleshooting.assertDocumented("Metadata owner is unreachable", response.error());
             writeAndRead("row-" + i);
         }
-        Troubleshooting.assertTold("`metadata.degraded` is true", status().at("/degraded_reasons").toString());
+        Troubleshooting.assertDocumented("`metadata.degraded` is true", status().at("/degraded_reasons").toString());
         ApiResponse unconfirmed = coordinator.api().post("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1.0))));
-        Troubleshooting.assertTold("Search misses recent writes", unconfirmed.headers().firstValue("X-Lynse-Unconfirmed").orElse(""));
+        Troubleshooting.assertDocumented("Search misses recent writes", unconfirmed.headers().firstValue("X-Lynse-Unconfirmed").orElse(""));
         for (Node owner : lost) owner.start();
         lost.forEach(Node::awaitReady);
         awaitCreated("two-again");
     }
 
     @Test
-    void allThreeKilledAtOnceComeBack() throws IOException {
+    void recoversAfterAllOwnersAreKilled() throws IOException {
         owners.forEach(Node::kill);
         writeAndRead("without-owners");
-        long begun = System.nanoTime();
+        long start = System.nanoTime();
         for (Node owner : owners) owner.start();
         awaitCreated("all-again");
-        System.out.printf("all three owners killed and started: first control request after %d ms%n", millisSince(begun));
+        System.out.printf("all three owners killed and started: first control request after %d ms%n", millisSince(start));
         owners.forEach(Node::awaitReady);
     }
 
     @Test
     void anOwnerWhoseDiskWasLostIsRepaired() throws IOException {
         Node lost = owners.getLast();
-        String before = described(lost).getNodeId();
-        try (ControlLoad load = ControlLoad.start(coordinator.api())) {
-            awaitMore(load, 20);
+        String before = awaitReport(lost).getNodeId();
+        try (MetadataLoad load = MetadataLoad.start(coordinator.api())) {
+            awaitMoreSuccesses(load, 20);
             lost.kill();
-            Repository.deleteAll(lost.dataFolder());
-            long begun = System.nanoTime();
+            Repository.deleteAll(lost.dataDirectory());
+            long start = System.nanoTime();
             lost.start();
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(this::degraded);
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> isOwner(lost) && !degraded());
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(this::degraded);
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> isOwner(lost) && !degraded());
             System.out.printf("an owner's disk wiped: three owners again %d ms after its start, longest gap meanwhile %d ms%n",
-                    millisSince(begun), load.longestGap(begun).toMillis());
-            assertThat(described(lost).getNodeId()).isNotEqualTo(before);
-            assertThat(described(leader()).getOwnersList()).hasSize(3).noneMatch(owner -> owner.getNodeId().equals(before));
-            awaitMore(load, 20);
-            assertFailuresAreClear(load);
+                    millisSince(start), load.longestGap(start).toMillis());
+            assertThat(awaitReport(lost).getNodeId()).isNotEqualTo(before);
+            assertThat(awaitReport(leader()).getOwnersList()).hasSize(3).noneMatch(owner -> owner.getNodeId().equals(before));
+            awaitMoreSuccesses(load, 20);
+            assertFailuresAreExplicit(load);
         }
     }
 
@@ -174,31 +174,31 @@ class OwnersLostE2E {
     }
 
     private void writeAndRead(String id) throws IOException {
-        long asked = System.nanoTime();
+        long sentAt = System.nanoTime();
         coordinator.api().call("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of(id), "vectors", List.of(List.of(1.0)))));
         assertThat(coordinator.api().call("/read_by_only_id", RequestBodies.merge(ROWS, Map.of("id", id))).get("item")).isNotEmpty();
         assertThat(coordinator.api().call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1.0), "k", 1))).at("/items/ids")).hasSize(1);
-        System.out.printf("  a write, a read and a search meanwhile: %d ms%n", millisSince(asked));
+        System.out.printf("  a write, a read and a search meanwhile: %d ms%n", millisSince(sentAt));
     }
 
     private void awaitCreated(String database) {
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> coordinator.api().post("/create_database", Map.of("database_name", database)).status() == 200);
     }
 
-    private static long millisSince(long begun) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+    private static long millisSince(long start) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     }
 
     private Node leader() {
-        return await().atMost(PATIENCE).until(
+        return await().atMost(TIMEOUT).until(
                 () -> IntStream.range(0, owners.size()).mapToObj(owners::get)
                         .filter(owner -> describe(owner).filter(report -> report.getRole().equals("leader")).isPresent()).findFirst(),
                 Optional::isPresent).orElseThrow();
     }
 
-    private static OwnerReport described(Node owner) {
-        return await().atMost(PATIENCE).until(() -> describe(owner), Optional::isPresent).orElseThrow();
+    private static OwnerReport awaitReport(Node owner) {
+        return await().atMost(TIMEOUT).until(() -> describe(owner), Optional::isPresent).orElseThrow();
     }
 
     /** Returns the owner's status, or empty if it did not respond in time. */
@@ -206,7 +206,7 @@ class OwnersLostE2E {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", GrpcPort.of(owner.port())).usePlaintext().build();
         try {
             return Optional.of(MetadataOwnerGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.SECONDS).describe(DescribeOwnerRequest.getDefaultInstance()));
-        } catch (StatusRuntimeException silent) {
+        } catch (StatusRuntimeException unresponsive) {
             return Optional.empty();
         } finally {
             channel.shutdownNow();

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 /** Checks that each alert fires during its fault and resolves afterwards. A real Prometheus monitors the cluster with our rules, with shortened durations. Run it with {@code mvn -Palerts verify}. {@link MonitoringE2E} tests the real durations with promtool. */
 class AlertsRun {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** The alerts that no external fault can trigger, with the reason. */
-    private static final Map<String, String> NOT_HERE = Map.of("LynseMembersDiffer",
+    private static final Map<String, String> SKIPPED_ALERTS = Map.of("LynseMembersDiffer",
             "no external fault writes a wrong row with a valid checksum; DivergenceIT injects one into a replica, and alerts-test.yaml tests the rule");
 
     /**
@@ -37,29 +37,29 @@ class AlertsRun {
      * @param meanwhile repeated at every poll until all of the alerts have fired
      * @param after ends the fault
      */
-    private record Fault(String what, List<String> alerts, ReplicatedGroup.Steps begin, ReplicatedGroup.Steps meanwhile, ReplicatedGroup.Steps after) {}
+    private record Fault(String description, List<String> alerts, ReplicatedGroup.Steps begin, ReplicatedGroup.Steps meanwhile, ReplicatedGroup.Steps after) {}
 
-    private final Map<String, String> told = new TreeMap<>();
+    private final Map<String, String> report = new TreeMap<>();
     private final Set<String> failed = new TreeSet<>();
 
     @Test
-    void everyAlertFiresInItsFaultAndIsOverAfterwards() throws IOException {
-        QuickRules rules = QuickRules.of(Files.readString(Repository.root().resolve("helm/lynse/monitoring/alerts.yaml")));
-        try (var cluster = new WatchedCluster(Repository.freshFolder("alerts")); var prometheus = Prometheus.start(cluster.scrapedWith(rules))) {
+    void everyAlertFiresDuringItsFaultAndResolves() throws IOException {
+        ShortenedAlertRules rules = ShortenedAlertRules.of(Files.readString(Repository.root().resolve("helm/lynse/monitoring/alerts.yaml")));
+        try (var cluster = new AlertsCluster(Repository.freshDirectory("alerts")); var prometheus = Prometheus.start(cluster.writePrometheusConfig(rules))) {
             cluster.start();
             List<Fault> faults = faults(cluster);
-            assertThat(Stream.concat(faults.stream().flatMap(fault -> fault.alerts().stream()), NOT_HERE.keySet().stream()))
+            assertThat(Stream.concat(faults.stream().flatMap(fault -> fault.alerts().stream()), SKIPPED_ALERTS.keySet().stream()))
                     .as("every alert has its fault").containsExactlyInAnyOrderElementsOf(rules.alerts());
-            for (Fault fault : faults) befall(cluster, prometheus, fault);
+            for (Fault fault : faults) checkFault(cluster, prometheus, fault);
         }
         System.out.println("| alert | fault | fired after | resolved after |\n|---|---|---|---|");
-        told.values().forEach(System.out::println);
-        NOT_HERE.forEach((alert, reason) -> System.out.println("skipped: " + alert + ": " + reason));
-        System.out.println(told.size() - failed.size() + " passed, " + failed.size() + " failed, " + NOT_HERE.size() + " skipped");
+        report.values().forEach(System.out::println);
+        SKIPPED_ALERTS.forEach((alert, reason) -> System.out.println("skipped: " + alert + ": " + reason));
+        System.out.println(report.size() - failed.size() + " passed, " + failed.size() + " failed, " + SKIPPED_ALERTS.size() + " skipped");
         assertThat(failed).isEmpty();
     }
 
-    private static List<Fault> faults(WatchedCluster cluster) throws IOException {
+    private static List<Fault> faults(AlertsCluster cluster) throws IOException {
         ReplicatedGroup.Steps nothing = () -> {};
         Node replica = cluster.replica();
         var paused = new ArrayList<Node>();
@@ -69,23 +69,23 @@ class AlertsRun {
         };
         return List.of(
                 new Fault("a replica is killed", List.of("LynseShardDown", "LynseShardUnhealthy", "LynseReplicaStale", "LynseGroupWithoutReplica", "LynseMetadataDegraded"),
-                        replica::kill, cluster::writeARow, () -> replica.start().awaitReady()),
+                        replica::kill, cluster::writeRowsAsync, () -> replica.start().awaitReady()),
                 new Fault("a primary hangs", List.of("LynsePrimaryEpochChanged"), () -> pause(paused, cluster.primary()), nothing, resume),
                 new Fault("the only node of a group hangs", List.of("LynseGroupWithoutPrimary", "LynseSlowQueries", "LynseRequestsFail", "LynseRequestMemoryShort"),
-                        () -> pause(paused, cluster.loner()), cluster::clientsTry, resume),
+                        () -> pause(paused, cluster.singleMember()), cluster::sendLoadAsync, resume),
                 new Fault("two of three owners hang", List.of("LynseMetadataStuck", "LynseNoLeader"),
-                        () -> pause(paused, cluster.loner(), cluster.replica()), nothing, resume),
+                        () -> pause(paused, cluster.singleMember(), cluster.replica()), nothing, resume),
                 new Fault("the leading coordinator hangs", List.of("LynseCoordinatorDown", "LynseLeaderChanged"), () -> pause(paused, cluster.leader()), nothing, resume),
                 new Fault("all coordinators hang", List.of("LynseNoCoordinator"), () -> pause(paused, cluster.standby(), cluster.leader()), nothing, resume),
                 new Fault("a replica is rebuilt from a throttled snapshot", List.of("LynseCopyGivenUp", "LynseReplicaLags"),
-                        () -> cluster.rebuild(cluster.replica()), cluster::writeARow, nothing),
+                        () -> cluster.rebuild(cluster.replica()), cluster::writeRowsAsync, nothing),
                 new Fault("a byte of the catalog is corrupt", List.of("LynseCopyDamaged", "LynseShardNotReady"),
-                        () -> cluster.restartLoner(() -> cluster.flip("catalog"), Map.of()), nothing, () -> cluster.healLoner(() -> cluster.flip("catalog"))),
+                        () -> cluster.restartSingleMember(() -> cluster.flipBit("catalog"), Map.of()), nothing, () -> cluster.restoreSingleMember(() -> cluster.flipBit("catalog"))),
                 new Fault("a byte of a collection is corrupt, and free disk space is below the soft limit", List.of("LynseCollectionUnavailable", "LynseDiskLow"),
-                        () -> cluster.restartLoner(() -> cluster.flip("segments_"), marks("900TB", "1MB")), nothing,
-                        () -> cluster.healLoner(() -> cluster.flip("segments_"))),
+                        () -> cluster.restartSingleMember(() -> cluster.flipBit("segments_"), diskLimits("900TB", "1MB")), nothing,
+                        () -> cluster.restoreSingleMember(() -> cluster.flipBit("segments_"))),
                 new Fault("free disk space is below the hard limit", List.of("LynseDiskFull"),
-                        () -> cluster.restartLoner(nothing, marks("900TB", "800TB")), nothing, () -> cluster.healLoner(nothing)));
+                        () -> cluster.restartSingleMember(nothing, diskLimits("900TB", "800TB")), nothing, () -> cluster.restoreSingleMember(nothing)));
     }
 
     private static void pause(Collection<Node> paused, Node... nodes) throws IOException {
@@ -95,49 +95,49 @@ class AlertsRun {
         }
     }
 
-    private static Map<String, String> marks(String soft, String hard) {
+    private static Map<String, String> diskLimits(String soft, String hard) {
         return Map.of("LYNSE_DISK_SOFT_FREE", soft, "LYNSE_DISK_HARD_FREE", hard);
     }
 
     /** Checks that the fault's alerts are inactive before it, fire during it, and resolve after it. */
-    private void befall(WatchedCluster cluster, Prometheus prometheus, Fault fault) throws IOException {
-        await("the cluster is healthy before: " + fault.what()).atMost(PATIENCE).pollInterval(LOOK).ignoreExceptionsInstanceOf(IOException.class).until(cluster::isWell);
-        var left = new TreeSet<>(fault.alerts());
-        await("no alert fires before: " + fault.what()).atMost(PATIENCE).pollInterval(LOOK).until(() -> firing(prometheus).stream().noneMatch(left::contains));
-        System.out.println(fault.what());
+    private void checkFault(AlertsCluster cluster, Prometheus prometheus, Fault fault) throws IOException {
+        await("the cluster is healthy before: " + fault.description()).atMost(TIMEOUT).pollInterval(POLL_INTERVAL).ignoreExceptionsInstanceOf(IOException.class).until(cluster::isHealthy);
+        var pending = new TreeSet<>(fault.alerts());
+        await("no alert fires before: " + fault.description()).atMost(TIMEOUT).pollInterval(POLL_INTERVAL).until(() -> firing(prometheus).stream().noneMatch(pending::contains));
+        System.out.println(fault.description());
         var fired = new TreeMap<String, Double>();
         fault.begin().run();
-        long begun = System.nanoTime();
-        look(left, () -> {
+        long start = System.nanoTime();
+        pollUntilEmpty(pending, () -> {
             fault.meanwhile().run();
-            for (String alert : firing(prometheus)) if (left.remove(alert)) fired.put(alert, seconds(begun));
+            for (String alert : firing(prometheus)) if (pending.remove(alert)) fired.put(alert, seconds(start));
         });
         fault.after().run();
         long ended = System.nanoTime();
-        var over = new TreeMap<String, Double>();
-        var still = new TreeSet<>(fired.keySet());
-        look(still, () -> {
-            if (!prometheus.reachesAll()) return; // a node that is not up yet reports no metrics, which would look like a resolved alert
+        var resolved = new TreeMap<String, Double>();
+        var unresolved = new TreeSet<>(fired.keySet());
+        pollUntilEmpty(unresolved, () -> {
+            if (!prometheus.allTargetsUp()) return; // a node that is not up yet reports no metrics, which would look like a resolved alert
             Set<String> now = firing(prometheus);
-            for (String alert : List.copyOf(still)) {
+            for (String alert : List.copyOf(unresolved)) {
                 if (now.contains(alert)) continue;
-                still.remove(alert);
-                over.put(alert, seconds(ended));
+                unresolved.remove(alert);
+                resolved.put(alert, seconds(ended));
             }
         });
-        failed.addAll(left);
-        failed.addAll(still);
-        for (String alert : fault.alerts()) told.put(alert, "| %s | %s | %s | %s |".formatted(alert, fault.what(), told(fired.get(alert)), told(over.get(alert))));
+        failed.addAll(pending);
+        failed.addAll(unresolved);
+        for (String alert : fault.alerts()) report.put(alert, "| %s | %s | %s | %s |".formatted(alert, fault.description(), report(fired.get(alert)), report(resolved.get(alert))));
     }
 
-    private static void look(Set<String> left, ReplicatedGroup.Steps steps) {
+    private static void pollUntilEmpty(Set<String> pending, ReplicatedGroup.Steps steps) {
         try {
-            await().atMost(PATIENCE).pollInterval(LOOK).until(() -> {
+            await().atMost(TIMEOUT).pollInterval(POLL_INTERVAL).until(() -> {
                 steps.run();
-                return left.isEmpty();
+                return pending.isEmpty();
             });
         } catch (ConditionTimeoutException late) {
-            System.out.println("FAILED: still waiting for " + left);
+            System.out.println("FAILED: still waiting for " + pending);
         }
     }
 
@@ -153,7 +153,7 @@ class AlertsRun {
         return (System.nanoTime() - since) / 1e9;
     }
 
-    private static String told(@Nullable Double seconds) {
+    private static String report(@Nullable Double seconds) {
         return seconds == null ? "**never**" : "%.0f s".formatted(seconds);
     }
 }

@@ -35,12 +35,12 @@ class MonitoringE2E {
 
     private static final Path MONITORING = Repository.root().resolve("helm/lynse/monitoring");
     private static final Pattern METRIC = Pattern.compile("\\b(?:lynse|lynsedb|jvm|process|resilience4j)_[a-z0-9_]+\\b");
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String SHARD_KEY = "key-of-shards";
     private static final String CLIENT_KEY = "key-of-clients";
 
     private Cluster cluster;
-    private Path folder;
+    private Path directory;
     private List<Node> shards;
     private Node coordinator;
 
@@ -50,16 +50,16 @@ class MonitoringE2E {
                 .shardFlags("--api-key", SHARD_KEY)
                 .coordinatorFlags("--shard-api-key", SHARD_KEY, "--api-key", CLIENT_KEY)
                 .build();
-        folder = cluster.folder();
+        directory = cluster.directory();
         shards = cluster.shards();
         coordinator = cluster.coordinator();
         cluster.start().awaitReady();
         Api client = coordinator.api().withKey(CLIENT_KEY);
         Map<String, Object> rows = Map.of("database_name", "watched", "collection_name", "rows");
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> client.post("/create_database", Map.of("database_name", "watched")).status() == 200);
-        client.decided("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> client.post("/create_database", Map.of("database_name", "watched")).status() == 200);
+        client.callWithRetry("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
         client.call("/add", RequestBodies.merge(rows, Map.of("ids", List.of("a", "b"), "vectors", List.of(List.of(1, 0), List.of(0, 1)))));
-        client.decided("/build_index", RequestBodies.merge(rows, Map.of("index_mode", "HNSW-L2")));
+        client.callWithRetry("/build_index", RequestBodies.merge(rows, Map.of("index_mode", "HNSW-L2")));
     }
 
     @AfterAll
@@ -68,17 +68,17 @@ class MonitoringE2E {
     }
 
     @Test
-    void everyMetricThatIsAskedForExists() throws IOException {
-        Set<String> asked = new TreeSet<>();
-        for (Path file : monitoringFiles()) asked.addAll(metrics(Files.readString(file)));
-        var said = new TreeSet<String>();
-        for (Node node : cluster.nodes()) said.addAll(metrics(withKey(node).get("/metrics").orFail("/metrics").text()));
-        assertThat(asked).hasSizeGreaterThan(30).isSubsetOf(said);
+    void everyReferencedMetricExists() throws IOException {
+        Set<String> referenced = new TreeSet<>();
+        for (Path file : monitoringFiles()) referenced.addAll(metrics(Files.readString(file)));
+        var exported = new TreeSet<String>();
+        for (Node node : cluster.nodes()) exported.addAll(metrics(withKey(node).get("/metrics").orFail("/metrics").text()));
+        assertThat(referenced).hasSizeGreaterThan(30).isSubsetOf(exported);
     }
 
     /** Runs {@code promtool check} and {@code promtool test}. Each alert must fire during its fault, and neither before nor after. */
     @Test
-    void everyAlertFiresInItsFaultAlone() throws IOException {
+    void everyAlertFiresOnlyDuringItsFault() throws IOException {
         String promtool = Prometheus.program("promtool");
         Path rules = MONITORING.resolve("alerts.yaml");
         Path tests = Repository.root().resolve("lynse-cluster-tests/src/test/resources/monitoring/alerts-test.yaml");
@@ -92,22 +92,22 @@ class MonitoringE2E {
     @Test
     void prometheusScrapesTheCluster() throws IOException {
         try (var prometheus = Prometheus.start(configuration())) {
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 JsonNode targets = prometheus.get("/api/v1/targets").at("/activeTargets");
                 assertThat(targets.valueStream().map(target -> target.at("/health").asString())).as(targets.toString()).containsExactly("up", "up", "up");
                 JsonNode groups = prometheus.get("/api/v1/rules").at("/groups");
                 assertThat(groups.findValues("health")).as("each rule was evaluated").hasSizeGreaterThan(15).extracting(JsonNode::asString).containsOnly("ok");
             });
             for (String expression : dashboardExpressions()) {
-                String asked = expression.replace("$__rate_interval", "1m").replaceAll("\\$\\w+", ".*");
-                prometheus.get("/api/v1/query?query=" + URLEncoder.encode(asked, StandardCharsets.UTF_8));
+                String query = expression.replace("$__rate_interval", "1m").replaceAll("\\$\\w+", ".*");
+                prometheus.get("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
             }
         }
     }
 
     private Path configuration() throws IOException {
-        Files.writeString(folder.resolve("shard.key"), SHARD_KEY);
-        Files.writeString(folder.resolve("client.key"), CLIENT_KEY);
+        Files.writeString(directory.resolve("shard.key"), SHARD_KEY);
+        Files.writeString(directory.resolve("client.key"), CLIENT_KEY);
         String job = """
                   - job_name: %s
                     authorization: {credentials_file: %s}
@@ -116,7 +116,7 @@ class MonitoringE2E {
         String yaml = "global: {scrape_interval: 1s, evaluation_interval: 1s}\nrule_files: ['" + MONITORING.resolve("alerts.yaml") + "']\nscrape_configs:\n"
                 + job.formatted("lynse-shard", "shard.key", String.join(", ", shards.stream().map(node -> "'127.0.0.1:" + node.port() + "'").toList()))
                 + job.formatted("lynse-coordinator", "client.key", "'127.0.0.1:" + coordinator.port() + "'");
-        return Files.writeString(folder.resolve("prometheus.yml"), yaml);
+        return Files.writeString(directory.resolve("prometheus.yml"), yaml);
     }
 
     private static List<String> dashboardExpressions() throws IOException {

@@ -38,7 +38,7 @@ public final class Prometheus implements AutoCloseable {
 
     /** Returns the path of a program of the Prometheus package. If it is missing, skips the test, or fails it with CI=true. */
     public static String program(String name) {
-        String found = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(folder -> Path.of(folder, name)).filter(Files::isExecutable)
+        String found = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(directory -> Path.of(directory, name)).filter(Files::isExecutable)
                 .findFirst().map(Path::toString).orElse("");
         assumeTrue(!found.isEmpty() || "true".equals(System.getenv("CI")), name + " is not on the PATH; run .ci/tools to install it");
         assertThat(found).as("%s on the PATH; run .ci/tools to install it", name).isNotEmpty();
@@ -47,15 +47,15 @@ public final class Prometheus implements AutoCloseable {
 
     /** Calls the Prometheus API and returns the {@code data} of the response. */
     JsonNode get(String path) throws IOException {
-        JsonNode answer = Api.JSON.readTree(api.get(path).text());
-        assertThat(answer.at("/status").asString()).as("%s: %s", path, answer).isEqualTo("success");
-        return answer.path("data");
+        JsonNode response = Api.JSON.readTree(api.get(path).text());
+        assertThat(response.at("/status").asString()).as("%s: %s", path, response).isEqualTo("success");
+        return response.path("data");
     }
 
     /** Returns whether all recent scrapes succeeded, so that every rule has seen the targets' current metrics. */
-    boolean reachesAll() throws IOException {
-        JsonNode least = get("/api/v1/query?query=" + URLEncoder.encode("min(min_over_time(up[4s]))", StandardCharsets.UTF_8));
-        return least.at("/result/0/value/1").asString().equals("1");
+    boolean allTargetsUp() throws IOException {
+        JsonNode minimum = get("/api/v1/query?query=" + URLEncoder.encode("min(min_over_time(up[4s]))", StandardCharsets.UTF_8));
+        return minimum.at("/result/0/value/1").asString().equals("1");
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.docs.Troubleshooting;
-import io.lynse.tests.processes.GroupRows;
+import io.lynse.tests.processes.RowRouting;
 import io.lynse.tests.processes.ReplicatedGroup;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("long")
 class AllMembersLostE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int SIZE = 3;
 
     private ReplicatedGroup group;
@@ -40,9 +40,9 @@ class AllMembersLostE2E {
     void start() throws IOException {
         // Shorten the time for which a write waits for a restarting member. The test only needs to see that no member can be promoted.
         group = new ReplicatedGroup("all-members-lost", SIZE, "--request-timeout-secs", "4").start();
-        rows = group.collection("rows");
-        GroupRows keepers = GroupRows.of(group.api(), "db", "rows");
-        row = LongStream.range(0, 1_000).filter(id -> keepers.groupOf(id).equals("sg0")).findFirst().orElseThrow();
+        rows = group.createCollection("rows");
+        RowRouting rowGroups = RowRouting.of(group.api(), "db", "rows");
+        row = LongStream.range(0, 1_000).filter(id -> rowGroups.groupOf(id).equals("sg0")).findFirst().orElseThrow();
         write();
     }
 
@@ -53,13 +53,13 @@ class AllMembersLostE2E {
 
     @ParameterizedTest(name = "restart order {0}")
     @ValueSource(strings = {"ABC", "ACB", "BAC", "BCA", "CAB", "CBA"})
-    void goesOnWithWhoeverHasAll(String order) throws IOException {
+    void waitsForTheMemberWithAllWrites(String order) throws IOException {
         List<Node> killed = killInTurn();
         Node last = killed.getLast();
-        for (int back = 0; back < SIZE; back++) {
-            Node node = killed.get(order.charAt(back) - 'A');
+        for (int restarted = 0; restarted < SIZE; restarted++) {
+            Node node = killed.get(order.charAt(restarted) - 'A');
             node.start().awaitReady();
-            if (order.substring(0, back + 1).indexOf('C') < 0) assertWaitsFor(last);
+            if (order.substring(0, restarted + 1).indexOf('C') < 0) assertWaitsFor(last);
         }
         group.awaitState(last, "primary");
         assertThat(read()).isEqualTo(written);
@@ -72,7 +72,7 @@ class AllMembersLostE2E {
         for (int i = 0; i < SIZE; i++) group.awaitState(group.member(i), "primary", "active");
         var killed = new ArrayList<Node>();
         while (killed.size() < SIZE) {
-            Node primary = await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(this::primary, node -> !killed.contains(node));
+            Node primary = await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(this::primary, node -> !killed.contains(node));
             write();
             primary.kill();
             killed.add(primary);
@@ -88,18 +88,18 @@ class AllMembersLostE2E {
     }
 
     private void assertWaitsFor(Node node) throws IOException {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
-            ApiResponse refused = upsert(-1);
-            assertThat(refused.status()).as("%s", refused).isEqualTo(503);
-            assertThat(refused.error()).contains("sg0", "waits for " + node.uri());
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+            ApiResponse rejected = upsert(-1);
+            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+            assertThat(rejected.error()).contains("sg0", "waits for " + node.uri());
         });
-        String troubles = group.api().clusterInfo().path("degraded_reasons").toString();
-        Troubleshooting.assertTold("A shard group has no primary", troubles);
+        String degradedReasons = group.api().clusterInfo().path("degraded_reasons").toString();
+        Troubleshooting.assertDocumented("A shard group has no primary", degradedReasons);
     }
 
     private void write() {
         written++;
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> upsert(written).status() == 200);
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> upsert(written).status() == 200);
     }
 
     private ApiResponse upsert(int value) throws IOException {
@@ -107,7 +107,7 @@ class AllMembersLostE2E {
     }
 
     private int read() {
-        return await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        return await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             JsonNode item = group.api().call("/read_by_only_id", RequestBodies.merge(rows, Map.of("id", row))).get("item");
             return item.at("/0/0/0").intValue();
         }, value -> true);

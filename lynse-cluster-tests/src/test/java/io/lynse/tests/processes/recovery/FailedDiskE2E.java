@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
-import io.lynse.tests.BinaryBody;
+import io.lynse.tests.BinaryBodyBuilder;
 import io.lynse.tests.processes.ReplicatedGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,29 +19,29 @@ import org.junit.jupiter.api.Test;
 /** Writes to a primary's disk fail. Another member must be promoted, and the process must exit so that its supervisor restarts it. */
 class FailedDiskE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int EXIT_CODE = 4;
     private static final int DIMENSION = 1024;
-    private static final int ROWS_AT_ONCE = 500; // 2 MB per batch
+    private static final int BATCH_ROWS = 500; // 2 MB per batch
 
-    private int tried;
-    private int written;
+    private int attemptedRows;
+    private int acknowledgedRows;
 
     @Tag("long")
     @Test
-    void aNodeWhoseMemberFailedEndsAndIsWellAgainAfterAStart() throws Exception {
+    void nodeExitsAfterFatalDiskErrorAndRecoversOnRestart() throws Exception {
         try (var group = new ReplicatedGroup("failed-disk", 2).start()) {
-            group.collection("narrow");
+            group.createCollection("narrow");
             Map<String, ?> rows = Map.of("database_name", "db", "collection_name", "rows");
             group.api().call("/required_collection", RequestBodies.merge(rows, Map.of("dim", DIMENSION)));
             Node first = group.member(0);
             Node second = group.member(1);
             group.awaitState(second, "active");
 
-            Path log = first.dataFolder().resolve("log");
-            Path away = first.dataFolder().resolveSibling("log-of-" + first.name());
-            Files.move(log, away); // creating the next log segment will fail
-            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            Path log = first.dataDirectory().resolve("log");
+            Path movedLog = first.dataDirectory().resolveSibling("log-of-" + first.name());
+            Files.move(log, movedLog); // creating the next log segment will fail
+            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
                 write(group);
                 return group.state(second).equals("primary");
             });
@@ -50,19 +50,19 @@ class FailedDiskE2E {
             assertThat(ready.text()).contains("takes part no more", "started again");
             assertThat(first.awaitExit()).isEqualTo(EXIT_CODE);
 
-            Files.move(away, log);
+            Files.move(movedLog, log);
             first.start();
             group.awaitState(first, "active");
-            assertThat(group.count(rows)).isBetween((long) written, (long) tried);
+            assertThat(group.count(rows)).isBetween((long) acknowledgedRows, (long) attemptedRows);
         }
     }
 
     private void write(ReplicatedGroup group) throws IOException {
-        var body = new BinaryBody();
-        for (int row = 0; row < ROWS_AT_ONCE; row++) body.vector(new float[DIMENSION]);
-        for (int row = 0; row < ROWS_AT_ONCE; row++) body.id(tried + row);
-        tried += ROWS_AT_ONCE;
-        String query = "?database_name=db&collection_name=rows&dim=%d&n_vectors=%d&ids_encoding=raw&return_ids=false".formatted(DIMENSION, ROWS_AT_ONCE);
-        if (group.api().postBinary("/add_binary_ids" + query, body.bytes()).status() == 200) written += ROWS_AT_ONCE;
+        var body = new BinaryBodyBuilder();
+        for (int row = 0; row < BATCH_ROWS; row++) body.vector(new float[DIMENSION]);
+        for (int row = 0; row < BATCH_ROWS; row++) body.id(attemptedRows + row);
+        attemptedRows += BATCH_ROWS;
+        String query = "?database_name=db&collection_name=rows&dim=%d&n_vectors=%d&ids_encoding=raw&return_ids=false".formatted(DIMENSION, BATCH_ROWS);
+        if (group.api().postBinary("/add_binary_ids" + query, body.bytes()).status() == 200) acknowledgedRows += BATCH_ROWS;
     }
 }

@@ -36,10 +36,10 @@ class KillEverythingE2E {
     private static final String COLLECTION = "rows";
     private static final Map<String, Object> NAME = Map.of("database_name", DATABASE, "collection_name", COLLECTION);
     private static final int ALL_ROWS = 1_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     /** How long a request waits for an unavailable group. The test waits for its clients before it restarts the nodes. */
-    private static final String REQUEST_SECONDS = "10";
+    private static final String REQUEST_TIMEOUT_SECONDS = "10";
 
     enum KillPoint {
         /** Right after the first acknowledgement, when the collection has only just been created. */
@@ -62,14 +62,14 @@ class KillEverythingE2E {
     @BeforeAll
     void start() throws IOException {
         cluster = Cluster.builder("kill-everything").singleNodeGroups(2)
-                .coordinatorFlags("--max-top-k", "0", "--request-timeout-secs", REQUEST_SECONDS)
+                .coordinatorFlags("--max-top-k", "0", "--request-timeout-secs", REQUEST_TIMEOUT_SECONDS)
                 .build().start().awaitServing();
-        cluster.api().decided("/create_database", Map.of("database_name", DATABASE));
-        cluster.api().decided("/required_collection", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "dim", Version.DIMENSION));
+        cluster.api().callWithRetry("/create_database", Map.of("database_name", DATABASE));
+        cluster.api().callWithRetry("/required_collection", Map.of("database_name", DATABASE, "collection_name", COLLECTION, "dim", Version.DIMENSION));
     }
 
     @AfterAll
-    void end() {
+    void stop() {
         cluster.close();
     }
 
@@ -77,7 +77,7 @@ class KillEverythingE2E {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = "DURING_A_CHECKPOINT", mode = EnumSource.Mode.EXCLUDE)
-    void acknowledgedRowsSurviveAtOtherMoments(KillPoint point) throws IOException {
+    void acknowledgedRowsSurviveOtherKillPoints(KillPoint point) throws IOException {
         acknowledgedRowsSurvive(point);
     }
 
@@ -93,7 +93,7 @@ class KillEverythingE2E {
         Ingest ingest = Ingest.start(cluster.api(), DATABASE, COLLECTION, ledger, point.ordinal(), seed);
         SchemaChurn churn = SchemaChurn.start(cluster.api(), DATABASE, point.ordinal());
         try (ingest; churn) {
-            awaitMoment(point, random);
+            awaitKillPoint(point, random);
             cluster.killAll(victims);
         }
         restart(point, victims);
@@ -104,16 +104,16 @@ class KillEverythingE2E {
         List<ObservedRow> found = readAll();
         System.out.printf("%d rows acknowledged, %d found, %d requests failed%n", ledger.acknowledgedRows(), found.size(), ingest.failures().size());
         assertThat(ledger.problems(found)).as("violated guarantees, seed " + seed).isEmpty();
-        assertThat(ingest.failures()).as("responses during the failure").allMatch(KillEverythingE2E::isClear);
+        assertThat(ingest.failures()).as("responses during the failure").allMatch(KillEverythingE2E::isExplicit);
         assertThat(churn.problems()).as("collections, seed " + seed).isEmpty();
-        ledger.settle(found);
+        ledger.resolveInDoubt(found);
         assertWritesAreServedAgain(point);
     }
 
     /** The group continues in a new epoch, because a restarted primary never resumes its old one. */
     @Tag("long")
     @Test
-    void aPrimaryThatComesBackIsPromotedAnew() throws IOException {
+    void restartedPrimaryIsPromotedInANewEpoch() throws IOException {
         long other = epoch(0);
         long before = epoch(1);
         int run = KillPoint.values().length;
@@ -122,20 +122,20 @@ class KillEverythingE2E {
             awaitMoreRows(200);
             cluster.primary(1).kill();
             cluster.primary(1).start();
-            await().atMost(PATIENCE).until(() -> epoch(1) > before);
+            await().atMost(TIMEOUT).until(() -> epoch(1) > before);
             awaitMoreRows(1_000);
         }
 
         assertThat(epoch(1)).isEqualTo(before + 1);
         assertThat(epoch(0)).as("epoch of the unaffected group").isEqualTo(other);
-        assertThat(ingest.failures()).allMatch(failure -> failure.status() != 0 && isClear(failure));
+        assertThat(ingest.failures()).allMatch(failure -> failure.status() != 0 && isExplicit(failure));
         List<ObservedRow> found = readAll();
         assertThat(ledger.problems(found)).isEmpty();
-        ledger.settle(found);
+        ledger.resolveInDoubt(found);
     }
 
     /** Returns whether a failure is explicit: a rejection with a reason, unavailability, a partial write or an unknown outcome. No response is also allowed, because the coordinator may be dead. */
-    private static boolean isClear(Ingest.Failure failure) {
+    private static boolean isExplicit(Ingest.Failure failure) {
         return switch (failure.status()) {
             case 0, 503, 504 -> true;
             case 400 -> failure.text().contains("already exists");
@@ -158,28 +158,28 @@ class KillEverythingE2E {
         return victims;
     }
 
-    private void awaitMoment(KillPoint point, Random random) {
+    private void awaitKillPoint(KillPoint point, Random random) {
         awaitMoreRows(point == KillPoint.EARLY ? 1 : random.nextInt(800, 2_500));
-        if (point == KillPoint.DURING_A_CHECKPOINT) awaitCheckpointUnderWay(random.nextInt(1, 4));
+        if (point == KillPoint.DURING_A_CHECKPOINT) awaitCheckpointInProgress(random.nextInt(1, 4));
     }
 
     private void awaitMoreRows(int more) {
-        long enough = ledger.acknowledgedRows() + more;
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> ledger.acknowledgedRows() >= enough);
+        long target = ledger.acknowledgedRows() + more;
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(2)).until(() -> ledger.acknowledgedRows() >= target);
     }
 
     /** Returns while a checkpoint is in progress, after {@code finishedBefore} others have completed. */
-    private void awaitCheckpointUnderWay(int finishedBefore) {
-        var begun = new AtomicInteger();
+    private void awaitCheckpointInProgress(int finishedBefore) {
+        var started = new AtomicInteger();
         Thread.ofPlatform().name("checkpoints").daemon().start(() -> {
             try {
-                begun.incrementAndGet();
-                while (begun.get() <= finishedBefore + 1) if (cluster.api().post("/checkpoint", NAME).status() == 200) begun.incrementAndGet();
+                started.incrementAndGet();
+                while (started.get() <= finishedBefore + 1) if (cluster.api().post("/checkpoint", NAME).status() == 200) started.incrementAndGet();
             } catch (IOException killed) {
                 // Expected, because the test kills the processes.
             }
         });
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> begun.get() > finishedBefore);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> started.get() > finishedBefore);
     }
 
     private void restart(KillPoint point, List<Node> victims) throws IOException {
@@ -195,7 +195,7 @@ class KillEverythingE2E {
     private void killAgainOnceItPrints(String line, List<Node> victims) throws IOException {
         Node shard = cluster.primary(0);
         int printed = shard.output().length();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> shard.output().indexOf(line, printed) >= 0);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> shard.output().indexOf(line, printed) >= 0);
         cluster.killAll(victims);
         for (Node node : victims) node.start();
     }
@@ -208,16 +208,16 @@ class KillEverythingE2E {
 
     /** Reads, and retries while a group is unavailable or times out. */
     private JsonNode read(String path, Map<String, ?> body) {
-        return await().atMost(PATIENCE).pollDelay(Duration.ZERO)
-                .until(() -> cluster.api().post(path, body), answer -> answer.status() != 503 && answer.status() != 504).orFail(path).params();
+        return await().atMost(TIMEOUT).pollDelay(Duration.ZERO)
+                .until(() -> cluster.api().post(path, body), response -> response.status() != 503 && response.status() != 504).orFail(path).params();
     }
 
     private void assertWritesAreServedAgain(KillPoint point) throws IOException {
         for (int i = 0; i < 10; i++) { // enough ids to reach both groups
             Version row = Version.first(RowId.of("after-" + point + "-" + i));
-            ApiResponse answer = cluster.api().post("/add", Map.of("database_name", DATABASE, "collection_name", COLLECTION,
+            ApiResponse response = cluster.api().post("/add", Map.of("database_name", DATABASE, "collection_name", COLLECTION,
                     "ids", List.of(row.id().toString()), "vectors", List.of(row.vector()), "fields", List.of(row.fields())));
-            assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+            assertThat(response.status()).as("%s", response).isEqualTo(200);
             ledger.acknowledged(row);
         }
     }

@@ -11,10 +11,10 @@ import io.lynse.model.Deadline;
 import io.lynse.model.Lsn;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
-import io.lynse.tests.BinaryBody;
-import io.lynse.tests.processes.GroupRows;
+import io.lynse.tests.BinaryBodyBuilder;
+import io.lynse.tests.processes.RowRouting;
 import io.lynse.tests.processes.ReplicatedGroup;
-import io.lynse.tests.processes.recovery.WayBack.Stage;
+import io.lynse.tests.processes.recovery.ObservedRebuild.Stage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -38,16 +38,16 @@ import tools.jackson.databind.JsonNode;
 @EnumSource
 class KilledCatchUpE2E {
 
-    enum Way {
+    enum RecoveryPath {
         /** The primary's log still has all entries that the replica lacks. */
         LOG("4GB"),
         /** The log was trimmed, so the replica first fetches a snapshot. */
         FILES("0B");
 
-        private final String keptLog;
+        private final String retainedLog;
 
-        Way(String keptLog) {
-            this.keptLog = keptLog;
+        RecoveryPath(String retainedLog) {
+            this.retainedLog = retainedLog;
         }
 
         /** Returns the stages of this path. Each is equally likely to be chosen, because short stages need as much coverage as long ones. */
@@ -59,19 +59,19 @@ class KilledCatchUpE2E {
         }
     }
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
-    private static final Duration ANSWER_MAX = Duration.ofMillis(500); // the node does not respond while it installs a snapshot
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500); // the node does not respond while it installs a snapshot
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int DIMENSION = 1024;
-    private static final int ROWS_AT_ONCE = 500;
+    private static final int BATCH_ROWS = 500;
     private static final int BATCHES = 40; // 82 MB, which exceeds a log segment (16 MiB); only complete segments are trimmed
-    private static final int ROWS = BATCHES * ROWS_AT_ONCE;
+    private static final int ROWS = BATCHES * BATCH_ROWS;
     private static final int INSTALLING_MILLIS = 1_000; // an estimate, because installation reports no progress
     private static final int KILLS = Integer.getInteger("lynse.catch-up.kills", 1);
     private static final int ATTEMPTS = KILLS + KILLS / 4 + 2;
     private static final long SEED = Long.getLong("lynse.seed", System.nanoTime());
 
-    private final Way way;
+    private final RecoveryPath recoveryPath;
     private final Random random = new Random(SEED);
     private final ShardClients shards = ShardClients.overNetwork(null, Tls.NONE);
     private ReplicatedGroup group;
@@ -81,23 +81,23 @@ class KilledCatchUpE2E {
     private Lsn from = Lsn.NONE; // the replica must fetch the entries after this LSN from the log
     private Lsn end = Lsn.NONE;
 
-    KilledCatchUpE2E(Way way) {
-        this.way = way;
+    KilledCatchUpE2E(RecoveryPath recoveryPath) {
+        this.recoveryPath = recoveryPath;
     }
 
     @BeforeEach
     void start() throws IOException {
-        var environment = new HashMap<>(Node.SHORT_LIVED);
-        environment.put("LYNSE_LOG_FOLLOWER_BYTES", way.keptLog);
+        var environment = new HashMap<>(Node.FAST_START_ENVIRONMENT);
+        environment.put("LYNSE_LOG_FOLLOWER_BYTES", recoveryPath.retainedLog);
         // A replica that is killed after installing a snapshot does not release its lease. The primary would retain the log for two more minutes, and the next recovery would not need a snapshot.
         environment.put("LYNSE_LOG_PIN_AGE", "3s");
         environment.put("LYNSE_CATCH_UP_MB_PER_SEC", "40");
-        group = new ReplicatedGroup("killed-catch-up-" + way.name().toLowerCase(Locale.ROOT), 2, environment).start();
-        group.collection("narrow");
+        group = new ReplicatedGroup("killed-catch-up-" + recoveryPath.name().toLowerCase(Locale.ROOT), 2, environment).start();
+        group.createCollection("narrow");
         collection = Map.of("database_name", "db", "collection_name", "rows");
         group.api().call("/required_collection", RequestBodies.merge(collection, Map.of("dim", DIMENSION)));
-        GroupRows keepers = GroupRows.of(group.api(), "db", "rows");
-        ids = LongStream.iterate(0, id -> id + 1).filter(id -> keepers.groupOf(id).equals("sg0")).limit(ROWS).toArray();
+        RowRouting routing = RowRouting.of(group.api(), "db", "rows");
+        ids = LongStream.iterate(0, id -> id + 1).filter(id -> routing.groupOf(id).equals("sg0")).limit(ROWS).toArray();
         group.awaitState(replica(), "active");
     }
 
@@ -113,11 +113,11 @@ class KilledCatchUpE2E {
 
     /** Overwrites the same rows with new vectors, so that the snapshot does not grow with the number of kills. */
     private void write(int batches) throws IOException {
-        String query = "?database_name=db&collection_name=rows&dim=%d&n_vectors=%d&ids_encoding=raw&return_ids=false".formatted(DIMENSION, ROWS_AT_ONCE);
+        String query = "?database_name=db&collection_name=rows&dim=%d&n_vectors=%d&ids_encoding=raw&return_ids=false".formatted(DIMENSION, BATCH_ROWS);
         for (int batch = 0; batch < batches; batch++) {
-            var body = new BinaryBody();
-            for (int row = 0; row < ROWS_AT_ONCE; row++) body.vector(vector(writes * ROWS_AT_ONCE + row));
-            for (int row = 0; row < ROWS_AT_ONCE; row++) body.id(ids[batch * ROWS_AT_ONCE + row]);
+            var body = new BinaryBodyBuilder();
+            for (int row = 0; row < BATCH_ROWS; row++) body.vector(vector(writes * BATCH_ROWS + row));
+            for (int row = 0; row < BATCH_ROWS; row++) body.id(ids[batch * BATCH_ROWS + row]);
             group.api().postBinary("/upsert_binary" + query, body.bytes()).orFail("upsert");
             writes++;
         }
@@ -126,7 +126,7 @@ class KilledCatchUpE2E {
 
     /** Returns the last LSN of the primary's log. */
     private Lsn lastLsn() {
-        return await("the primary responds").atMost(PATIENCE).until(() -> report(group.member(0)), Optional::isPresent).orElseThrow().lastLsn();
+        return await("the primary responds").atMost(TIMEOUT).until(() -> report(group.member(0)), Optional::isPresent).orElseThrow().lastLsn();
     }
 
     private static float[] vector(int value) {
@@ -137,15 +137,15 @@ class KilledCatchUpE2E {
 
     /** Probes a node directly. The reports in {@code /cluster_info} can be a second old, and recovery takes only a few seconds. */
     private Optional<NodeReport> report(Node node) {
-        return shards.at(node.uri()).probe(Deadline.after(ANSWER_MAX)) instanceof ProbeOutcome.Answered(NodeReport report) ? Optional.of(report) : Optional.empty();
+        return shards.at(node.uri()).probe(Deadline.after(PROBE_TIMEOUT)) instanceof ProbeOutcome.Responded(NodeReport nodeReport) ? Optional.of(nodeReport) : Optional.empty();
     }
 
-    private WayBack look() {
-        return report(replica()).map(report -> WayBack.of(report, from, end)).orElse(WayBack.UNSEEN);
+    private ObservedRebuild progress() {
+        return report(replica()).map(report -> ObservedRebuild.of(report, from, end)).orElse(ObservedRebuild.UNKNOWN);
     }
 
-    private WayBack awaitStage(Stage aim, double share) {
-        return await("the replica reaches the recovery stage").atMost(PATIENCE).pollInterval(LOOK_EVERY).until(this::look, seen -> seen.hasReached(aim, share));
+    private ObservedRebuild awaitStage(Stage target, double fraction) {
+        return await("the replica reaches the recovery stage").atMost(TIMEOUT).pollInterval(POLL_INTERVAL).until(this::progress, seen -> seen.hasReached(target, fraction));
     }
 
     private JsonNode catchUp() throws IOException {
@@ -158,50 +158,50 @@ class KilledCatchUpE2E {
         from = lastLsn();
         write(BATCHES);
         group.api().post("/checkpoint", collection).orFail("checkpoint");
-        if (way == Way.FILES) from = end; // the snapshot covers everything up to here
+        if (recoveryPath == RecoveryPath.FILES) from = end; // the snapshot covers everything up to here
     }
 
     /** Starts the replica and kills it during recovery. Returns whether it had not caught up yet. */
-    private boolean killOnTheWay() throws IOException, InterruptedException {
-        Stage aim = way.stages().get(random.nextInt(way.stages().size()));
-        double share = random.nextDouble();
+    private boolean killDuringRecovery() throws IOException, InterruptedException {
+        Stage target = recoveryPath.stages().get(random.nextInt(recoveryPath.stages().size()));
+        double fraction = random.nextDouble();
         replica().start();
-        if (way == Way.FILES && aim != Stage.FETCHING && awaitStage(Stage.FETCHING, 0).stage() != Stage.LEVEL) {
+        if (recoveryPath == RecoveryPath.FILES && target != Stage.FETCHING && awaitStage(Stage.FETCHING, 0).stage() != Stage.CAUGHT_UP) {
             write(BATCHES / 2); // not in the snapshot, so these come from the log
         }
-        WayBack seen = awaitStage(aim, share);
+        ObservedRebuild seen = awaitStage(target, fraction);
         // Choose the time of the kill from the seed, as in the other stages. Installation reports no progress, so there is no condition to wait for.
-        long later = seen.stage() == Stage.INSTALLING ? Math.round(share * INSTALLING_MILLIS) : 0;
-        Thread.sleep(later);
+        long delayMillis = seen.stage() == Stage.INSTALLING ? Math.round(fraction * INSTALLING_MILLIS) : 0;
+        Thread.sleep(delayMillis);
         replica().kill();
-        boolean counts = seen.stage() != Stage.LEVEL && !group.state(replica()).equals("active");
-        System.out.printf("%s: killed %d ms after it was seen %s%s%n", way, later, seen, counts ? "" : "; too late, does not count");
+        boolean counts = seen.stage() != Stage.CAUGHT_UP && !group.state(replica()).equals("active");
+        System.out.printf("%s: killed %d ms after it was seen %s%s%n", recoveryPath, delayMillis, seen, counts ? "" : "; too late, does not count");
         return counts;
     }
 
     private void awaitActiveAndEqual() throws IOException {
         if (!replica().isAlive()) replica().start();
         group.awaitState(replica(), "active");
-        await("all is applied").atMost(PATIENCE).until(() -> report(replica()).filter(report -> report.committedLsn().compareTo(end) >= 0).isPresent());
+        await("all is applied").atMost(TIMEOUT).until(() -> report(replica()).filter(report -> report.committedLsn().compareTo(end) >= 0).isPresent());
         group.awaitSameRows(collection);
     }
 
     @Tag("long")
     @Test
-    void isActiveAndEqualHoweverOftenItIsKilled() throws Exception {
-        System.out.printf("%s: seed %d%n", way, SEED);
+    void replicaConvergesDespiteRepeatedKills() throws Exception {
+        System.out.printf("%s: seed %d%n", recoveryPath, SEED);
         int kills = 0;
         for (int attempt = 1; kills < KILLS && attempt <= ATTEMPTS; attempt++) {
             fallBehind();
-            if (killOnTheWay()) kills++;
+            if (killDuringRecovery()) kills++;
             // In the other attempts, the replica falls behind again from the state that the kill left.
             if (attempt % 2 == 0) awaitActiveAndEqual();
         }
-        System.out.printf("%s: %d of %d kills hit the recovery%n", way, kills, KILLS);
+        System.out.printf("%s: %d of %d kills hit the recovery%n", recoveryPath, kills, KILLS);
         assertThat(kills).as("kills before it had caught up").isEqualTo(KILLS);
         awaitActiveAndEqual();
-        assertThat(replica().output().contains("copy replaced by fetched files")).isEqualTo(way == Way.FILES);
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> catchUp().isNull());
+        assertThat(replica().output().contains("copy replaced by fetched files")).isEqualTo(recoveryPath == RecoveryPath.FILES);
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> catchUp().isNull());
         group.member(0).kill();
         group.awaitState(replica(), "primary");
         assertThat(group.count(collection)).isEqualTo(ROWS);

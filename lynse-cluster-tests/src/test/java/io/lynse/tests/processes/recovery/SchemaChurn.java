@@ -22,7 +22,7 @@ final class SchemaChurn implements AutoCloseable {
     private final Api api;
     private final String database;
     private final int run;
-    private final List<String> filled = new ArrayList<>();
+    private final List<String> populated = new ArrayList<>();
     private final List<String> dropped = new ArrayList<>();
     private final List<String> inDoubt = new ArrayList<>();
     private final Thread thread;
@@ -55,10 +55,10 @@ final class SchemaChurn implements AutoCloseable {
     private void churn() {
         for (int i = 0; !stopping; i++) {
             String name = "churn-" + run + "-" + i;
-            if (succeeds("/required_collection", name, Map.of("dim", 1)) && succeeds("/add", name, rows())) filled.add(name);
+            if (succeeds("/required_collection", name, Map.of("dim", 1)) && succeeds("/add", name, rows())) populated.add(name);
             else inDoubt.add(name);
-            if (filled.size() <= KEPT) continue;
-            String oldest = filled.removeFirst();
+            if (populated.size() <= KEPT) continue;
+            String oldest = populated.removeFirst();
             if (succeeds("/drop_collection", oldest, Map.of())) dropped.add(oldest);
             else inDoubt.add(oldest);
         }
@@ -67,18 +67,18 @@ final class SchemaChurn implements AutoCloseable {
     /** Returns one line per violated guarantee. */
     List<String> problems() throws IOException {
         var problems = new ArrayList<String>();
-        for (String name : filled) {
+        for (String name : populated) {
             if (!exists(name)) problems.add(name + " was acknowledged but is missing");
             else if (size(name) != ROWS) problems.add(name + " holds " + size(name) + " rows instead of " + ROWS);
         }
         for (String name : lastOf(dropped)) {
             if (exists(name)) problems.add(name + " was dropped but still exists");
         }
-        var names = new ArrayList<>(filled);
+        var names = new ArrayList<>(populated);
         names.addAll(lastOf(dropped));
         names.addAll(lastOf(inDoubt));
         for (String name : names) {
-            ApiResponse opened = api.settled("/required_collection", named(name, Map.of("dim", 1, "drop_if_exists", true)));
+            ApiResponse opened = api.postWithRetry("/required_collection", collectionBody(name, Map.of("dim", 1, "drop_if_exists", true)));
             ApiResponse added = post("/add", name, rows());
             if (opened.status() != 200 || added.status() != 200) problems.add(name + " cannot be re-created: " + opened + ", " + added);
             else if (size(name) != ROWS) problems.add(name + " was re-created and holds " + size(name) + " rows instead of " + ROWS);
@@ -87,7 +87,7 @@ final class SchemaChurn implements AutoCloseable {
     }
 
     private boolean exists(String name) {
-        return api.decided("/is_collection_exists", named(name, Map.of())).get("exists").booleanValue();
+        return api.callWithRetry("/is_collection_exists", collectionBody(name, Map.of())).get("exists").booleanValue();
     }
 
     private int size(String name) throws IOException {
@@ -103,10 +103,10 @@ final class SchemaChurn implements AutoCloseable {
     }
 
     private ApiResponse post(String path, String name, Map<String, ?> more) throws IOException {
-        return api.post(path, named(name, more));
+        return api.post(path, collectionBody(name, more));
     }
 
-    private Map<String, Object> named(String name, Map<String, ?> more) {
+    private Map<String, Object> collectionBody(String name, Map<String, ?> more) {
         return RequestBodies.merge(Map.of("database_name", database, "collection_name", name), more);
     }
 

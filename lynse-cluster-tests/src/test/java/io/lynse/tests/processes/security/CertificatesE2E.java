@@ -33,27 +33,27 @@ import tools.jackson.databind.JsonNode;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CertificatesE2E {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final Map<String, Object> ROWS = Map.of("database_name", "db", "collection_name", "rows");
 
-    private Certificate own;
-    private Certificate foreign;
+    private Certificate trusted;
+    private Certificate untrusted;
     private Cluster cluster;
     private Node primary;
     private Api api;
 
     @BeforeAll
     void start() throws IOException {
-        Path folder = Repository.freshFolder("certificates");
-        own = Certificate.make(folder, "own");
-        foreign = Certificate.make(folder, "foreign");
-        cluster = Cluster.builder(folder).group("primary", "replica").metadataOwners("replica").https().environment(own.environment(own))
+        Path directory = Repository.freshDirectory("certificates");
+        trusted = Certificate.generate(directory, "own");
+        untrusted = Certificate.generate(directory, "foreign");
+        cluster = Cluster.builder(directory).group("primary", "replica").metadataOwners("replica").https().environment(trusted.environment(trusted))
                 .coordinatorFlags("--health-failures", "8")
                 .build();
         primary = cluster.node("primary");
         cluster.start();
-        api = new Api(secure(cluster.coordinator()), "").trusting(Tls.of(new TlsSettings(null, null, own.certificate())).context());
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.get("/readyz").status() == 200);
+        api = new Api(httpsUri(cluster.coordinator()), "").trusting(Tls.of(new TlsSettings(null, null, trusted.certificate())).context());
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.get("/readyz").status() == 200);
     }
 
     @AfterAll
@@ -63,20 +63,20 @@ class CertificatesE2E {
 
     @Test
     @Order(1)
-    void aKeyOfAnotherCertificateIsRefused() {
-        assertThatThrownBy(() -> Tls.of(new TlsSettings(own.certificate(), foreign.privateKey(), null)))
+    void rejectsKeyOfAnotherCertificate() {
+        assertThatThrownBy(() -> Tls.of(new TlsSettings(trusted.certificate(), untrusted.privateKey(), null)))
                 .hasMessageContaining("--tls-private-key").hasMessageContaining("match");
     }
 
     @Test
     @Order(2)
-    void clientsMembersAndTheMetadataSpeakTls() throws IOException {
-        await().atMost(PATIENCE).until(() -> api.post("/create_database", Map.of("database_name", "db")).status() == 200);
-        api.decided("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
+    void clientsReplicationAndMetadataUseTls() throws IOException {
+        await().atMost(TIMEOUT).until(() -> api.post("/create_database", Map.of("database_name", "db")).status() == 200);
+        api.callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
         api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of("a"), "vectors", List.of(List.of(1, 0)))));
         assertThat(api.call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1, 0)))).at("/items/ids/0").stringValue()).isEqualTo("a");
         awaitActiveReplica();
-        assertThat(group().get("primary").stringValue()).isEqualTo(secure(primary));
+        assertThat(group().get("primary").stringValue()).isEqualTo(httpsUri(primary));
 
         ApiResponse plain = cluster.api().get("/readyz");
         assertThat(plain.status()).as("%s", plain).isEqualTo(400);
@@ -85,18 +85,18 @@ class CertificatesE2E {
     /** The coordinator is paused during the restart, so it only sees a running node with an untrusted certificate. That must not cause a failover. */
     @Test
     @Order(3)
-    void aPrimaryWhoseCertificateIsNotBelievedIsNamedAndNotReplaced() throws IOException {
+    void primaryWithUntrustedCertificateIsReportedButNotReplaced() throws IOException {
         cluster.coordinator().pause();
         primary.kill();
-        Node changed = primary.in(foreign.environment(own)).start();
+        Node changed = primary.withEnvironment(untrusted.environment(trusted)).start();
         try (changed) {
-            Api direct = new Api(secure(changed), "").trusting(Tls.of(new TlsSettings(null, null, foreign.certificate())).context());
-            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> direct.get("/readyz").status() == 200);
+            Api direct = new Api(httpsUri(changed), "").trusting(Tls.of(new TlsSettings(null, null, untrusted.certificate())).context());
+            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> direct.get("/readyz").status() == 200);
             cluster.coordinator().resume();
-            await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> node().path("state").asString().equals("wrong_certificate"));
-            Troubleshooting.assertTold("A node's certificate is not believed", node().get("reason").stringValue());
+            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> primaryStatus().path("state").asString().equals("wrong_certificate"));
+            Troubleshooting.assertDocumented("A node's certificate is not believed", primaryStatus().get("reason").stringValue());
             // Twice the time after which an unresponsive primary would be replaced.
-            await().during(Duration.ofSeconds(16)).atMost(PATIENCE).until(() -> group().get("primary").stringValue().equals(secure(primary)));
+            await().during(Duration.ofSeconds(16)).atMost(TIMEOUT).until(() -> group().get("primary").stringValue().equals(httpsUri(primary)));
         }
         primary.start();
         awaitActiveReplica();
@@ -104,7 +104,7 @@ class CertificatesE2E {
     }
 
     private void awaitActiveReplica() {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(() -> group().at("/replicas/0/state").asString().equals("active"));
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> group().at("/replicas/0/state").asString().equals("active"));
     }
 
     private JsonNode group() throws IOException {
@@ -112,11 +112,11 @@ class CertificatesE2E {
     }
 
     /** Returns the coordinator's status entry for the primary. */
-    private JsonNode node() throws IOException {
+    private JsonNode primaryStatus() throws IOException {
         return group().at("/nodes/0");
     }
 
-    private static String secure(Node node) {
-        return "https://127.0.0.1:" + node.port();
+    private static String httpsUri(Node primaryStatus) {
+        return "https://127.0.0.1:" + primaryStatus.port();
     }
 }

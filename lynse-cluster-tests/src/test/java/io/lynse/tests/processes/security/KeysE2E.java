@@ -42,16 +42,16 @@ class KeysE2E {
     private static final String SHARD_KEY = "sesame";
     private static final String WRONG_KEY = "not-the-key-of-the-shard";
     private static final String CLIENT_KEY = "the-key-of-the-clients";
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    private Path folder;
+    private Path directory;
     private Node shard;
     private int coordinatorPort;
 
     @BeforeAll
     void startShard() throws IOException {
         Cluster cluster = Cluster.builder("keys").group("shard").shardFlags("--api-key", SHARD_KEY).coordinators().build();
-        folder = cluster.folder();
+        directory = cluster.directory();
         coordinatorPort = FreePorts.find(1).getFirst();
         shard = cluster.node("shard").start().awaitReady();
     }
@@ -63,7 +63,7 @@ class KeysE2E {
 
     @Test
     @Order(2)
-    void aNodeAsksForItsKeyOverHttpOnAllButTheHealthPaths() throws IOException {
+    void nodeRequiresKeyOverHttpExceptOnHealthPaths() throws IOException {
         assertThat(shard.api().get("/list_databases").status()).isEqualTo(401);
         assertThat(shard.api().withKey(WRONG_KEY).get("/list_databases").status()).isEqualTo(401);
         assertThat(shard.api().get("/metrics").status()).isEqualTo(401);
@@ -73,11 +73,11 @@ class KeysE2E {
 
     @Test
     @Order(3)
-    void aNodeAsksForItsKeyOverGrpc() {
-        assertThatThrownBy(() -> probe(new Metadata())).satisfies(refused ->
-                assertThat(Status.fromThrowable(refused).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED));
-        assertThatThrownBy(() -> probe(bearer(WRONG_KEY))).satisfies(refused ->
-                assertThat(Status.fromThrowable(refused).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED));
+    void nodeRequiresKeyOverGrpc() {
+        assertThatThrownBy(() -> probe(new Metadata())).satisfies(rejected ->
+                assertThat(Status.fromThrowable(rejected).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED));
+        assertThatThrownBy(() -> probe(bearer(WRONG_KEY))).satisfies(rejected ->
+                assertThat(Status.fromThrowable(rejected).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED));
         probe(bearer(SHARD_KEY));
     }
 
@@ -85,7 +85,7 @@ class KeysE2E {
     @Order(4)
     void aCoordinatorWithAWrongShardKeyFormsNoCluster() throws IOException {
         // Wait long enough for a first call on a busy machine, because a timeout is not reported as a rejected key.
-        try (Node coordinator = Node.coordinator(coordinatorPort, folder, "--shard-api-key", WRONG_KEY, "--metadata-wait-secs", "10")) {
+        try (Node coordinator = Node.coordinator(coordinatorPort, directory, "--shard-api-key", WRONG_KEY, "--metadata-wait-secs", "10")) {
             assertThat(coordinator.start().awaitExit()).isEqualTo(1);
             assertThat(coordinator.output()).contains("lynse serve: a new cluster cannot be formed", shard.uri() + " refuses this coordinator's key: check --shard-api-key");
             assertNoKeyIsPrinted(coordinator.output());
@@ -95,13 +95,13 @@ class KeysE2E {
 
     @Test
     @Order(5)
-    void aCoordinatorWithTheRightKeysServesThoseWhoHaveTheirs() throws IOException {
-        try (Node coordinator = Node.coordinator(coordinatorPort, folder, "--shard-api-key", SHARD_KEY, "--api-key", CLIENT_KEY)) {
+    void coordinatorServesOnlyClientsWithTheClientKey() throws IOException {
+        try (Node coordinator = Node.coordinator(coordinatorPort, directory, "--shard-api-key", SHARD_KEY, "--api-key", CLIENT_KEY)) {
             coordinator.start().awaitReady();
             Api client = coordinator.api().withKey(CLIENT_KEY);
-            await().atMost(PATIENCE).until(() -> client.post("/create_database", Map.of("database_name", "keys")).status() == 200);
+            await().atMost(TIMEOUT).until(() -> client.post("/create_database", Map.of("database_name", "keys")).status() == 200);
             Map<String, Object> rows = Map.of("database_name", "keys", "collection_name", "rows");
-            client.decided("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
+            client.callWithRetry("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
             client.call("/add", RequestBodies.merge(rows, Map.of("ids", List.of("a"), "vectors", List.of(List.of(1, 0)))));
             assertThat(client.call("/search", RequestBodies.merge(rows, Map.of("vector", List.of(1, 0)))).at("/items/ids/0").stringValue()).isEqualTo("a");
 
@@ -115,7 +115,7 @@ class KeysE2E {
             assertNoKeyIsPrinted(coordinator.output());
         }
         assertNoKeyIsPrinted(shard.output());
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             for (Path state : files.filter(file -> file.toString().endsWith(".cache.json")).toList())
                 assertNoKeyIsPrinted(Files.readString(state));
         }
@@ -123,26 +123,26 @@ class KeysE2E {
 
     @Test
     @Order(6)
-    void aCoordinatorWithAWrongShardKeyShowsItAndServesNothing() throws IOException {
-        try (Node coordinator = Node.coordinator(coordinatorPort, folder, "--shard-api-key", WRONG_KEY)) {
+    void coordinatorReportsWrongShardKeyAndServesNothing() throws IOException {
+        try (Node coordinator = Node.coordinator(coordinatorPort, directory, "--shard-api-key", WRONG_KEY)) {
             coordinator.start().awaitReady();
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 JsonNode node = coordinator.api().get("/cluster_info").orFail("info").params().at("/shard_groups/0/nodes/0");
                 assertThat(node.get("state").stringValue()).isEqualTo("wrong_key");
                 assertThat(node.get("reason").stringValue()).contains("--shard-api-key");
             });
 
             // Retry, because a timeout is not reported as a rejected key.
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                ApiResponse refused = coordinator.api().post("/create_database", Map.of("database_name", "more"));
-                assertThat(refused.status()).as("%s", refused).isEqualTo(503);
-                assertThat(refused.error()).contains(shard.uri());
-                Troubleshooting.assertTold("Shard requests return unauthorized", refused.error());
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                ApiResponse rejected = coordinator.api().post("/create_database", Map.of("database_name", "more"));
+                assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+                assertThat(rejected.error()).contains(shard.uri());
+                Troubleshooting.assertDocumented("Shard requests return unauthorized", rejected.error());
             });
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                ApiResponse unread = coordinator.api().post("/search", Map.of("database_name", "keys", "collection_name", "rows", "vector", List.of(1, 0)));
-                assertThat(unread.status()).as("%s", unread).isEqualTo(503);
-                assertThat(unread.error()).contains("sg0").contains("key");
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                ApiResponse search = coordinator.api().post("/search", Map.of("database_name", "keys", "collection_name", "rows", "vector", List.of(1, 0)));
+                assertThat(search.status()).as("%s", search).isEqualTo(503);
+                assertThat(search.error()).contains("sg0").contains("key");
             });
             assertNoKeyIsPrinted(coordinator.output());
         }

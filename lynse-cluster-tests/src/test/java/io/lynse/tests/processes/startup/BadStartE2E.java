@@ -8,8 +8,8 @@ import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.docs.Troubleshooting;
-import io.lynse.tests.processes.StandingServers;
-import io.lynse.tests.processes.StandingServers.StandingNode;
+import io.lynse.tests.processes.SharedServers;
+import io.lynse.tests.processes.SharedServers.SharedNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,14 +26,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a server that cannot start prints an actionable message, exits with a suitable code, and leaves no files behind. */
-@ExtendWith(StandingServers.class)
+@ExtendWith(SharedServers.class)
 class BadStartE2E {
 
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
-    void freshFolder(TestInfo test) throws IOException {
-        folder = Repository.freshFolder("bad-start/" + test.getTestMethod().orElseThrow().getName());
+    void createDirectory(TestInfo test) throws IOException {
+        directory = Repository.freshDirectory("bad-start/" + test.getTestMethod().orElseThrow().getName());
     }
 
     @ParameterizedTest
@@ -44,11 +44,11 @@ class BadStartE2E {
         "serve --role king                   | --role"
     })
     void namesTheFlag(String arguments, String flag) throws IOException {
-        Ended ended = run(List.of(arguments.split(" ")));
+        Exit exit = run(List.of(arguments.split(" ")));
 
-        assertThat(ended.code()).as(ended.output()).isEqualTo(2);
-        assertThat(ended.output()).contains(flag).doesNotContain("Exception", "\tat ");
-        assertThat(folder.resolve("data")).doesNotExist();
+        assertThat(exit.code()).as(exit.output()).isEqualTo(2);
+        assertThat(exit.output()).contains(flag).doesNotContain("Exception", "\tat ");
+        assertThat(directory.resolve("data")).doesNotExist();
     }
 
     @ParameterizedTest
@@ -57,102 +57,102 @@ class BadStartE2E {
         "{\"shard_groups\": [{\"name\": \"sg0\"}]}                                                       | shard_groups[0].primary",
         "{\"shard_groups\": [{\"primary\": \"http://127.0.0.1:1\", \"replicas\": [{\"uri\": \"http://127.0.0.1:2\", \"state\": \"fine\"}]}]} | shard_groups[0].replicas[0].state"
     })
-    void namesFileKeyAndExpectedFormOfABrokenClusterFile(String text, String says) throws IOException {
-        Files.writeString(folder.resolve("cluster.json"), text);
+    void namesFileKeyAndExpectedFormOfABrokenClusterFile(String text, String expectedMessage) throws IOException {
+        Files.writeString(directory.resolve("cluster.json"), text);
         int port = FreePorts.find(1).getFirst();
 
-        Ended ended = run(List.of("serve", "--role", "coordinator", "--port", Integer.toString(port), "--cluster-config", "./cluster.json"));
+        Exit exit = run(List.of("serve", "--role", "coordinator", "--port", Integer.toString(port), "--cluster-config", "./cluster.json"));
 
-        assertThat(ended.code()).as(ended.output()).isNotZero();
-        assertThat(ended.output()).contains("cluster.json").contains(says).doesNotContain("Exception", "\tat ");
-        assertThat(folder.resolve("cluster_state.cache.json")).doesNotExist();
+        assertThat(exit.code()).as(exit.output()).isNotZero();
+        assertThat(exit.output()).contains("cluster.json").contains(expectedMessage).doesNotContain("Exception", "\tat ");
+        assertThat(directory.resolve("cluster_state.cache.json")).doesNotExist();
     }
 
     @Test
-    void aCoordinatorAsksForItsClusterFile() throws IOException {
-        Ended ended = run(List.of("serve", "--role", "coordinator"));
+    void coordinatorRequiresAClusterFile() throws IOException {
+        Exit exit = run(List.of("serve", "--role", "coordinator"));
 
-        assertThat(ended.code()).as(ended.output()).isEqualTo(2);
-        Troubleshooting.assertTold("Coordinator will not start", ended.output());
+        assertThat(exit.code()).as(exit.output()).isEqualTo(2);
+        Troubleshooting.assertDocumented("Coordinator will not start", exit.output());
     }
 
     @Test
     void aClusterNeedsAShardGroup() throws IOException {
-        Files.writeString(folder.resolve("cluster.json"), "{}");
+        Files.writeString(directory.resolve("cluster.json"), "{}");
 
-        Ended ended = run(List.of("serve", "--role", "coordinator", "--cluster-config", "./cluster.json"));
+        Exit exit = run(List.of("serve", "--role", "coordinator", "--cluster-config", "./cluster.json"));
 
-        assertThat(ended.code()).as(ended.output()).isNotZero();
-        assertThat(ended.output()).contains("cluster.json").doesNotContain("Exception", "\tat ");
-        Troubleshooting.assertTold("The cluster file has no shard group", ended.output());
+        assertThat(exit.code()).as(exit.output()).isNotZero();
+        assertThat(exit.output()).contains("cluster.json").doesNotContain("Exception", "\tat ");
+        Troubleshooting.assertDocumented("The cluster file has no shard group", exit.output());
     }
 
     @Test
-    void namesThePortInUse(StandingNode other) throws IOException {
-        Ended ended = run(List.of("serve", "--port", Integer.toString(other.node().port()), "--data-dir", "./data"));
+    void namesThePortInUse(SharedNode other) throws IOException {
+        Exit exit = run(List.of("serve", "--port", Integer.toString(other.node().port()), "--data-dir", "./data"));
 
-        assertThat(ended.code()).as(ended.output()).isNotZero();
-        assertThat(ended.output()).contains("port " + other.node().port() + " (HTTP) is in use").doesNotContain("Exception", "\tat ");
-        assertThat(LynseProcess.answersReady(other.api())).as("the server that owns the port").isTrue();
+        assertThat(exit.code()).as(exit.output()).isNotZero();
+        assertThat(exit.output()).contains("port " + other.node().port() + " (HTTP) is in use").doesNotContain("Exception", "\tat ");
+        assertThat(LynseProcess.isReady(other.api())).as("the server that owns the port").isTrue();
     }
 
     @Test
     void namesTheGrpcPortInUse() throws IOException {
         int port = FreePorts.find(1).getFirst();
         try (var taken = new ServerSocket(port + 10_000, 1, InetAddress.getLoopbackAddress())) {
-            Ended ended = run(List.of("serve", "--port", Integer.toString(port), "--data-dir", "./data"));
+            Exit exit = run(List.of("serve", "--port", Integer.toString(port), "--data-dir", "./data"));
 
-            assertThat(ended.code()).as(ended.output()).isNotZero();
-            assertThat(ended.output()).contains(Integer.toString(taken.getLocalPort())).contains("in use").doesNotContain("\tat ");
+            assertThat(exit.code()).as(exit.output()).isNotZero();
+            assertThat(exit.output()).contains(Integer.toString(taken.getLocalPort())).contains("in use").doesNotContain("\tat ");
         }
     }
 
     @Test
-    void namesTheDataDirectoryInUse(StandingNode other) throws IOException {
+    void namesTheDataDirectoryInUse(SharedNode other) throws IOException {
         int port = FreePorts.find(1).getFirst();
 
-        Ended ended = run(List.of("serve", "--port", Integer.toString(port), "--data-dir", other.node().dataFolder().toString()));
+        Exit exit = run(List.of("serve", "--port", Integer.toString(port), "--data-dir", other.node().dataDirectory().toString()));
 
-        assertThat(ended.code()).as(ended.output()).isNotZero();
-        assertThat(ended.output()).contains(other.node().dataFolder().toString()).contains("in use").doesNotContain("Exception", "\tat ");
-        assertThat(LynseProcess.answersReady(other.api())).as("the server that owns the directory").isTrue();
+        assertThat(exit.code()).as(exit.output()).isNotZero();
+        assertThat(exit.output()).contains(other.node().dataDirectory().toString()).contains("in use").doesNotContain("Exception", "\tat ");
+        assertThat(LynseProcess.isReady(other.api())).as("the server that owns the directory").isTrue();
     }
 
     @Test
-    void namesTheNodeWithoutWhichNoClusterIsFormed() throws IOException {
-        List<Integer> ports = clusterOfAbsentNode();
+    void namesTheUnreachableNodeThatBlocksClusterFormation() throws IOException {
+        List<Integer> ports = configureUnreachableNode();
 
-        Ended ended = run(List.of("serve", "--role", "coordinator", "--port", Integer.toString(ports.get(1)), "--cluster-config", "./cluster.json",
+        Exit exit = run(List.of("serve", "--role", "coordinator", "--port", Integer.toString(ports.get(1)), "--cluster-config", "./cluster.json",
                 "--metadata-wait-secs", "10"));
 
-        assertThat(ended.code()).as(ended.output()).isEqualTo(1);
-        assertThat(ended.output()).contains("lynse serve: a new cluster cannot be formed", "http://127.0.0.1:" + ports.getFirst() + " ").doesNotContain("\tat ");
-        Troubleshooting.assertTold("Coordinator waits at its first start, then ends", ended.output());
-        assertThat(folder.resolve("cluster_state.cache.json")).doesNotExist();
+        assertThat(exit.code()).as(exit.output()).isEqualTo(1);
+        assertThat(exit.output()).contains("lynse serve: a new cluster cannot be formed", "http://127.0.0.1:" + ports.getFirst() + " ").doesNotContain("\tat ");
+        Troubleshooting.assertDocumented("Coordinator waits at its first start, then ends", exit.output());
+        assertThat(directory.resolve("cluster_state.cache.json")).doesNotExist();
     }
 
     @Test
-    void aStartThatWaitsForNodesEndsWhenItIsTold() throws IOException {
-        List<Integer> ports = clusterOfAbsentNode();
-        try (Node coordinator = Node.coordinator(ports.get(1), folder, "--metadata-wait-secs", "3600").start()) {
+    void startupWaitForNodesCanBeInterrupted() throws IOException {
+        List<Integer> ports = configureUnreachableNode();
+        try (Node coordinator = Node.coordinator(ports.get(1), directory, "--metadata-wait-secs", "3600").start()) {
             await().atMost(Duration.ofSeconds(120)).until(() -> coordinator.output().contains("waiting for every configured node"));
             coordinator.stop();
         }
     }
 
-    private List<Integer> clusterOfAbsentNode() throws IOException {
+    private List<Integer> configureUnreachableNode() throws IOException {
         List<Integer> ports = FreePorts.find(2);
-        Files.writeString(folder.resolve("cluster.json"), "{\"shard_groups\": [{\"primary\": \"http://127.0.0.1:" + ports.getFirst() + "\"}]}");
+        Files.writeString(directory.resolve("cluster.json"), "{\"shard_groups\": [{\"primary\": \"http://127.0.0.1:" + ports.getFirst() + "\"}]}");
         return ports;
     }
 
     /** The exit code and output of a process that was expected to fail. */
-    private record Ended(int code, String output) {}
+    private record Exit(int code, String output) {}
 
-    private Ended run(List<String> arguments) throws IOException {
-        try (LynseProcess process = LynseProcess.start("refused", folder, Map.of(), arguments)) {
+    private Exit run(List<String> arguments) throws IOException {
+        try (LynseProcess process = LynseProcess.start("refused", directory, Map.of(), arguments)) {
             int code = process.awaitExit();
-            return new Ended(code, process.output());
+            return new Exit(code, process.output());
         }
     }
 }

@@ -83,11 +83,11 @@ class ProductionLayoutE2E {
     private static final Map<String, Object> DOCS = Map.of("database_name", "demo", "collection_name", "docs");
 
     private final List<LynseProcess> processes = new ArrayList<>();
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void startTheShards() throws IOException {
-        folder = Repository.freshFolder("production-layout");
+        directory = Repository.freshDirectory("production-layout");
         for (String machine : SHARDS) start(machine, SHARD);
         for (int i = 0; i < SHARDS.size(); i++) processes.get(i).awaitReady(api(SHARDS.get(i), 7638));
     }
@@ -106,14 +106,14 @@ class ProductionLayoutE2E {
         assertThat(metadata.at("/mode").asString()).isEqualTo("single");
         assertThat(metadata.at("/owners").toString()).isEqualTo("[\"http://127.0.0.11:7638\"]");
         writeAndRead(coordinator, coordinator);
-        assertThat(folder.resolve("127.0.0.101/var/lib/lynsedb/coordinator/cluster_state.cache.json")).exists();
+        assertThat(directory.resolve("127.0.0.101/var/lib/lynsedb/coordinator/cluster_state.cache.json")).exists();
         assertThat(api("127.0.0.11", 7638).get("/list_databases").status()).as("a shard node without the key").isEqualTo(401);
     }
 
     /** "Pin replicated metadata owners explicitly", and "for coordinator HA, run another coordinator with the same cluster.json". */
     @Tag("long")
     @Test
-    void twoCoordinatorsWithThreeOwnersStandInForEachOther() throws IOException {
+    void secondCoordinatorTakesOverWithThreeOwners() throws IOException {
         Api first = startCoordinator("127.0.0.101", WITH_OWNERS);
         Api second = startCoordinator("127.0.0.102", WITH_OWNERS.replace("node-a", "node-b"));
         await().atMost(60, SECONDS).untilAsserted(() -> {
@@ -158,7 +158,7 @@ class ProductionLayoutE2E {
     }
 
     private Api startCoordinator(String machine, String command) throws IOException {
-        Path config = Files.createDirectories(folder.resolve(machine).resolve("etc/lynsedb")).resolve("cluster.json");
+        Path config = Files.createDirectories(directory.resolve(machine).resolve("etc/lynsedb")).resolve("cluster.json");
         Files.writeString(config, CONFIG.replace("10.0.0.", "127.0.0."));
         Api api = api(machine, 7637);
         start(machine, command).awaitReady(api);
@@ -166,13 +166,13 @@ class ProductionLayoutE2E {
     }
 
     private LynseProcess start(String machine, String command) throws IOException {
-        Path root = Files.createDirectories(folder.resolve(machine));
-        String here = command.replace("0.0.0.0", machine).replace("10.0.0.", "127.0.0.")
+        Path root = Files.createDirectories(directory.resolve(machine));
+        String localCommand = command.replace("0.0.0.0", machine).replace("10.0.0.", "127.0.0.")
                 .replace("node-a", "127.0.0.101").replace("node-b", "127.0.0.102")
                 .replace(" /etc/", " " + root + "/etc/").replace(" /var/", " " + root + "/var/")
                 .replace("\"${LYNSE_SHARD_API_KEY}\"", KEY);
-        List<String> words = List.of(here.strip().split("\\s+"));
-        LynseProcess process = LynseProcess.start("node", root, Node.SHORT_LIVED, words.subList(1, words.size()));
+        List<String> words = List.of(localCommand.strip().split("\\s+"));
+        LynseProcess process = LynseProcess.start("node", root, Node.FAST_START_ENVIRONMENT, words.subList(1, words.size()));
         processes.add(process);
         return process;
     }

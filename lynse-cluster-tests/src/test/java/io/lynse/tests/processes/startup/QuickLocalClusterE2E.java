@@ -7,8 +7,8 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.tests.processes.QuickLocalCluster;
-import io.lynse.tests.processes.StandingServers;
-import io.lynse.tests.processes.StandingServers.StandingCluster;
+import io.lynse.tests.processes.SharedServers;
+import io.lynse.tests.processes.SharedServers.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -20,20 +20,20 @@ import tools.jackson.databind.JsonNode;
 
 /** Follows the steps that the cluster guide gives a new user, in order. */
 @Tag("smoke")
-@ExtendWith(StandingServers.class)
+@ExtendWith(SharedServers.class)
 class QuickLocalClusterE2E {
 
     private final QuickLocalCluster cluster;
     private final Api api;
 
-    QuickLocalClusterE2E(StandingCluster standing) {
-        this.cluster = standing.cluster();
-        this.api = standing.api();
+    QuickLocalClusterE2E(SharedCluster shared) {
+        this.cluster = shared.cluster();
+        this.api = shared.api();
     }
 
     /** {@code curl http://127.0.0.1:7637/} */
     @Test
-    void theCoordinatorSaysThatItRuns() throws IOException {
+    void coordinatorIdentifiesItself() throws IOException {
         assertThat(api.get("/").orFail("/").params().get("message").stringValue()).isEqualTo("LynseDB cluster coordinator");
     }
 
@@ -46,31 +46,31 @@ class QuickLocalClusterE2E {
         assertThat(info.get("bucket_count").intValue()).isEqualTo(4096);
         assertThat(info.get("shard_groups").valueStream().map(group -> group.get("name").stringValue())).containsExactly("sg0", "sg1");
         for (int group = 0; group < 2; group++) { // a stall of the machine may have caused a failover
-            JsonNode told = info.get("shard_groups").get(group);
-            assertThat(List.of(told.get("primary").stringValue(), told.get("replicas").get(0).get("uri").stringValue()))
+            JsonNode reported = info.get("shard_groups").get(group);
+            assertThat(List.of(reported.get("primary").stringValue(), reported.get("replicas").get(0).get("uri").stringValue()))
                     .containsExactlyInAnyOrder(cluster.nodes().get(2 * group).uri(), cluster.nodes().get(2 * group + 1).uri());
         }
     }
 
     @Test
-    void theLocalCacheLiesWhereTheCommandSays() {
-        assertThat(cluster.folder().resolve("cluster_state.cache.json")).exists();
-        assertThat(cluster.folder().resolve("data")).isDirectoryContaining(Files::isDirectory);
+    void cacheAndDataAreAtTheConfiguredPaths() {
+        assertThat(cluster.directory().resolve("cluster_state.cache.json")).exists();
+        assertThat(cluster.directory().resolve("data")).isDirectoryContaining(Files::isDirectory);
     }
 
     /** Sends the requests that the Python client 0.9.0 sends for the guide's example. */
     @Test
-    void thePythonLinesWork() throws IOException {
+    void pythonExampleWorks() throws IOException {
         Map<String, Object> docs = Map.of("database_name", "demo", "collection_name", "docs");
 
         // client = VectorDBClient(...)
         assertThat(api.get("/list_databases").orFail("connect").params().get("databases").isArray()).isTrue();
         // db = client.create_database("demo", drop_if_exists=True)
         api.get("/list_databases").orFail("list");
-        api.decided("/create_database", Map.of("database_name", "demo", "drop_if_exists", true));
+        api.callWithRetry("/create_database", Map.of("database_name", "demo", "drop_if_exists", true));
         // collection = db.require_collection("docs", dim=4)
-        assertThat(api.decided("/is_collection_exists", docs).get("exists").booleanValue()).isFalse();
-        JsonNode config = api.decided("/required_collection", RequestBodies.merge(docs, Map.of("dim", 4, "drop_if_exists", false))).get("config");
+        assertThat(api.callWithRetry("/is_collection_exists", docs).get("exists").booleanValue()).isFalse();
+        JsonNode config = api.callWithRetry("/required_collection", RequestBodies.merge(docs, Map.of("dim", 4, "drop_if_exists", false))).get("config");
         assertThat(config.has("integer_id_routing")).as("the switch to cluster mode").isTrue();
         assertThat(config.get("dim").intValue()).isEqualTo(4);
         // collection.add(...)
@@ -91,7 +91,7 @@ class QuickLocalClusterE2E {
         assertThat(items.get("scores").get(1).doubleValue()).isCloseTo(0.20, within(1e-5));
         assertThat(api.call("/index_mode", docs).get("index_mode").stringValue()).isEqualTo("FLAT-IP");
 
-        api.decided("/drop_database", Map.of("database_name", "demo"));
+        api.callWithRetry("/drop_database", Map.of("database_name", "demo"));
     }
 
     /** After its first write to a collection that it created, the client checks for an index and builds one if there is none. */

@@ -3,8 +3,8 @@ package io.lynse.tests.simulation.bugs;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.failover.FailoverDecision;
 import io.lynse.coordinator.failover.PromotionCause;
-import io.lynse.coordinator.health.GroupWatch;
-import io.lynse.coordinator.health.Sighting;
+import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.health.Observation;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.WriteAttempts;
 import io.lynse.coordinator.write.PartOutcome;
@@ -20,7 +20,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Epoch;
 import io.lynse.model.Ids;
 import io.lynse.model.Lsn;
-import io.lynse.shard.replication.WriteId;
+import io.lynse.shard.replication.RequestKey;
 import io.lynse.tests.simulation.PlantedBug;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,30 +35,30 @@ final class ClusterBugs {
     private ClusterBugs() {}
 
     static final class PromoteStale extends PlantedBug {
-        private final Map<String, Sighting.Met> met = new HashMap<>();
+        private final Map<String, Observation.Reported> lastObservations = new HashMap<>();
 
         /** Promotes any member that responds, where the correct policy would promote another one or wait. */
         @Override
-        public List<GroupWatch.Action> actions(GroupWatch watch, ShardGroupImage group, GroupWatch.Event event, List<GroupWatch.Action> actions) {
-            if (event instanceof GroupWatch.Event.Probed(String uri, Sighting sighting)) {
-                if (sighting instanceof Sighting.Met answer) met.put(uri, answer);
-                else met.remove(uri);
+        public List<GroupMonitorCore.Action> actions(GroupMonitorCore monitor, ShardGroupImage group, GroupMonitorCore.Event event, List<GroupMonitorCore.Action> actions) {
+            if (event instanceof GroupMonitorCore.Event.Probed(String uri, Observation observation)) {
+                if (observation instanceof Observation.Reported observed) lastObservations.put(uri, observed);
+                else lastObservations.remove(uri);
             }
-            return actions.stream().map(action -> action instanceof GroupWatch.Action.Lead || action instanceof GroupWatch.Action.AskOthers ? anyone(group, action) : action).toList();
+            return actions.stream().map(action -> action instanceof GroupMonitorCore.Action.ProposePromotion || action instanceof GroupMonitorCore.Action.RequestPeerProbes ? promoteAnyMember(group, action) : action).toList();
         }
 
-        private GroupWatch.Action anyone(ShardGroupImage group, GroupWatch.Action right) {
+        private GroupMonitorCore.Action promoteAnyMember(ShardGroupImage group, GroupMonitorCore.Action correct) {
             for (MemberImage member : group.members()) {
-                Sighting.Met answer = met.get(member.uri());
-                if (answer == null || !member.is(answer.node())) continue;
-                return new GroupWatch.Action.Lead(new FailoverDecision.Promote(group.id(), member, group.epoch(), answer.report().seen(), false, PromotionCause.SILENT, Lsn.NONE));
+                Observation.Reported observed = lastObservations.get(member.uri());
+                if (observed == null || !member.is(observed.node())) continue;
+                return new GroupMonitorCore.Action.ProposePromotion(new FailoverDecision.Promote(group.id(), member, group.epoch(), observed.report().seenEpoch(), false, PromotionCause.SILENT, Lsn.NONE));
             }
-            return right;
+            return correct;
         }
 
         @Override
         public Decision decide(ClusterImage image, Command command) {
-            if (!(command instanceof Command.Led(_, Command.Promote(var id, var candidate, Epoch expected, Epoch seen, _)))) return super.decide(image, command);
+            if (!(command instanceof Command.UnderLease(_, Command.Promote(var id, var candidate, Epoch expected, Epoch seen, _)))) return super.decide(image, command);
             ShardGroupImage group = image.group(id);
             if (!group.epoch().equals(expected)) return super.decide(image, command);
             var others = new ArrayList<ReplicaImage>();
@@ -72,8 +72,8 @@ final class ClusterBugs {
     /** The only member of a group is not promoted after a restart. */
     static final class AloneNotPromoted extends PlantedBug {
         @Override
-        public List<GroupWatch.Action> actions(GroupWatch watch, ShardGroupImage group, GroupWatch.Event event, List<GroupWatch.Action> actions) {
-            return group.replicas().isEmpty() ? actions.stream().filter(action -> !(action instanceof GroupWatch.Action.Lead)).toList() : actions;
+        public List<GroupMonitorCore.Action> actions(GroupMonitorCore monitor, ShardGroupImage group, GroupMonitorCore.Event event, List<GroupMonitorCore.Action> actions) {
+            return group.replicas().isEmpty() ? actions.stream().filter(action -> !(action instanceof GroupMonitorCore.Action.ProposePromotion)).toList() : actions;
         }
     }
 
@@ -82,7 +82,7 @@ final class ClusterBugs {
         @Override
         public Decision decide(ClusterImage image, Command command) {
             Decision decision = super.decide(image, command);
-            if (!(command instanceof Command.Led(_, Command.BindNode(var id, String uri, var node))) || !(decision instanceof Decision.Accepted(var records))) return decision;
+            if (!(command instanceof Command.UnderLease(_, Command.BindNode(var id, String uri, var node))) || !(decision instanceof Decision.Accepted(var records))) return decision;
             boolean active = image.group(id).replicas().stream().anyMatch(replica -> replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE);
             if (!active || records.isEmpty()) return decision;
             return new Decision.Accepted(List.of(records.getFirst(), new MetadataRecord.ReplicaMarked(id, new MemberImage(uri, node), ReplicaState.ACTIVE, Lsn.NONE)));
@@ -128,7 +128,7 @@ final class ClusterBugs {
     static final class NoFence extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
-            return super.decide(image, command instanceof Command.Led(_, Command led) ? new Command.Led(image.lease().epoch(), led) : command);
+            return super.decide(image, command instanceof Command.UnderLease(_, Command inner) ? new Command.UnderLease(image.lease().epoch(), inner) : command);
         }
     }
 
@@ -143,15 +143,15 @@ final class ClusterBugs {
     /** A client gets a success response although only some groups wrote their part. */
     static final class PartIsWhole extends PlantedBug {
         @Override
-        public Optional<LynseError> verdict(List<PartOutcome> outcomes, Ids ids) {
-            return super.verdict(outcomes, ids).filter(error -> !(error instanceof LynseError.PartialWrite));
+        public Optional<LynseError> clientError(List<PartOutcome> outcomes, Ids ids) {
+            return super.clientError(outcomes, ids).filter(error -> !(error instanceof LynseError.PartialWrite));
         }
     }
 
     /** An assignment is sent only once, so a lost one is never repeated. */
     static final class LoseViewChange extends PlantedBug {
         @Override
-        public boolean probesCarryViews() {
+        public boolean probesCarryAssignments() {
             return false;
         }
     }
@@ -159,15 +159,15 @@ final class ClusterBugs {
     /** A retry uses a new write id. */
     static final class RetryUnderNewId extends PlantedBug {
         @Override
-        public WriteId retried(WriteId id, int attempt) {
-            return new WriteId(id.high(), id.low() + 1_000_000_000L * (attempt - 1));
+        public RequestKey writeIdForAttempt(RequestKey id, int attempt) {
+            return new RequestKey(id.high(), id.low() + 1_000_000_000L * (attempt - 1));
         }
     }
 
     /** A rejected retry is reported as a rejection, although an earlier attempt has an unknown outcome. */
     static final class UnknownMadeDefinite extends PlantedBug {
         @Override
-        public WriteAttempts unanswered(WriteAttempts attempts) {
+        public WriteAttempts afterNoResponse(WriteAttempts attempts) {
             return attempts;
         }
     }
@@ -175,7 +175,7 @@ final class ClusterBugs {
     /** A dead process is detected as slowly as an unresponsive one. */
     static final class SlowToLook extends PlantedBug {
         @Override
-        public boolean looksAtOnce() {
+        public boolean probesImmediately() {
             return false;
         }
     }
@@ -193,7 +193,7 @@ final class ClusterBugs {
     /** A leading coordinator that cannot reach a group keeps its lease. */
     static final class NeverGiveUp extends PlantedBug {
         @Override
-        public boolean givesUp() {
+        public boolean releasesLease() {
             return false;
         }
     }

@@ -4,7 +4,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Lsn;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
@@ -32,31 +32,31 @@ final class DiskBugs {
     static final class CopyTakesPlace extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            Standing.Place place = node.disk.standing.place();
-            return place != null && event instanceof Event.ViewSeen(var view, _) ? List.of(new Event.ViewSeen(view, place.uri())) : List.of(event);
+            PersistentState.Assignment assignment = node.disk.state.assignment();
+            return assignment != null && event instanceof Event.ViewReceived(var view, _) ? List.of(new Event.ViewReceived(view, assignment.uri())) : List.of(event);
         }
     }
 
     /** A primary keeps a member in the in-sync set although its disk has lost entries that it acknowledged. */
     static final class TrustOldDisk extends PlantedBug {
-        private final Map<String, Report> heard = new HashMap<>();
+        private final Map<String, Report> lastReports = new HashMap<>();
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            if (event instanceof Event.Received(MemberImage from, Report report)) heard.put(node.address + from, report);
-            else heard.clear();
+            if (event instanceof Event.Received(MemberImage from, Report report)) lastReports.put(node.address + from, report);
+            else lastReports.clear();
             return List.of(event);
         }
 
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
-            return effects.stream().map(effect -> trusting(node, effect)).toList();
+            return effects.stream().map(effect -> acceptInsteadOfMarkStale(node, effect)).toList();
         }
 
-        private Effect trusting(SimNode node, Effect effect) {
+        private Effect acceptInsteadOfMarkStale(SimNode node, Effect effect) {
             if (!(effect instanceof Effect.Propose(Command.MarkStale stale))) return effect;
-            Report report = heard.get(node.address + stale.member());
-            MemberCore.ActiveMembers leading = node.leading();
+            Report report = lastReports.get(node.address + stale.member());
+            MemberCore.InSyncMembers leading = node.leading();
             if (report == null || leading == null) return effect;
             Lsn last = report.history().last(); // an older copy of the member's own disk is a prefix of this log
             return last.compareTo(leading.committed()) < 0 ? new Effect.Send(stale.member(), new Accept(report.fence(), report.stream(), last, Lsn.NONE)) : effect;
@@ -74,7 +74,7 @@ final class DiskBugs {
     /** The coordinator ignores the group's floor. */
     static final class NoFloor extends PlantedBug {
         @Override
-        public ShardGroupImage groupSeenByWatch(ShardGroupImage group) {
+        public ShardGroupImage groupSeenByMonitor(ShardGroupImage group) {
             return new ShardGroupImage(group.id(), group.primary(), group.epoch(), group.version(), group.replicas());
         }
     }
@@ -83,7 +83,7 @@ final class DiskBugs {
     static final class RetryForce extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.DiskFailed ? List.of(new Event.Forced(new Lsn(node.disk.last()))) : List.of(event);
+            return event instanceof Event.DiskFailed ? List.of(new Event.Fsynced(new Lsn(node.disk.last()))) : List.of(event);
         }
     }
 }

@@ -5,7 +5,7 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.membership.Standing;
+import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationMessage;
@@ -30,7 +30,7 @@ final class FollowerBugs {
     static final class AckBeforeFsync extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.Received(_, Frame frame) && frame.last() ? List.of(event, new Event.Forced(frame.lsn())) : List.of(event);
+            return event instanceof Event.Received(_, Frame frame) && frame.last() ? List.of(event, new Event.Fsynced(frame.lsn())) : List.of(event);
         }
     }
 
@@ -56,27 +56,27 @@ final class FollowerBugs {
 
     /** A replica accepts a primary of any epoch. It treats an old primary's messages as current, and replies in the old epoch. */
     static final class NoEpochCheck extends PlantedBug {
-        private final Map<String, Epoch> old = new HashMap<>();
+        private final Map<String, Epoch> senderEpochs = new HashMap<>();
 
         @Override
         public List<Event> events(SimNode node, Event event) {
             if (!(event instanceof Event.Received(MemberImage from, ReplicationMessage message))) return List.of(event);
-            Epoch seen = node.disk.standing.seen();
-            old.put(node.address + from, message.epoch());
+            Epoch seen = node.disk.state.seenEpoch();
+            senderEpochs.put(node.address + from, message.epoch());
             boolean older = message.epoch().compareTo(seen) < 0 && node.leading() == null;
-            return List.of(older ? new Event.Received(from, under(seen, message)) : event);
+            return List.of(older ? new Event.Received(from, withEpoch(seen, message)) : event);
         }
 
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             return effects.stream()
                     .map(effect -> effect instanceof Effect.Send(MemberImage to, ReplicationMessage message) && node.leading() == null
-                            ? new Effect.Send(to, under(old.getOrDefault(node.address + to, message.epoch()), message))
+                            ? new Effect.Send(to, withEpoch(senderEpochs.getOrDefault(node.address + to, message.epoch()), message))
                             : effect)
                     .toList();
         }
 
-        private static ReplicationMessage under(Epoch epoch, ReplicationMessage message) {
+        private static ReplicationMessage withEpoch(Epoch epoch, ReplicationMessage message) {
             var fence = new Fence(message.fence().group(), epoch);
             return switch (message) {
                 case Hello(_, long stream, var to) -> new Hello(fence, stream, to);
@@ -93,13 +93,13 @@ final class FollowerBugs {
 
     /** A follower obeys a delayed or duplicated truncation request. */
     static final class LateTruncate extends PlantedBug {
-        private final Map<String, Accept> obeyed = new HashMap<>();
+        private final Map<String, Accept> lastAccepts = new HashMap<>();
 
         @Override
         public List<Event> events(SimNode node, Event event) {
             if (!(event instanceof Event.Received(_, Accept accept)) || node.leading() != null) return List.of(event);
-            if (!accept.equals(obeyed.put(node.address, accept)) || accept.epoch().compareTo(node.disk.standing.seen()) < 0) return List.of(event);
-            node.cut(Math.max(accept.keep().value(), node.applied()));
+            if (!accept.equals(lastAccepts.put(node.address, accept)) || accept.epoch().compareTo(node.disk.state.seenEpoch()) < 0) return List.of(event);
+            node.truncateAndRestart(Math.max(accept.keep().value(), node.applied()));
             return List.of();
         }
     }
@@ -110,8 +110,8 @@ final class FollowerBugs {
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            if (event instanceof Event.Received(_, Hello hello) && hello.epoch().compareTo(node.disk.standing.seen()) >= 0) stream.put(node.address, hello.stream());
-            if (!(event instanceof Event.FilesFetched files) || node.leading() != null || files.stream() == stream.getOrDefault(node.address, 0L)) return List.of(event);
+            if (event instanceof Event.Received(_, Hello hello) && hello.epoch().compareTo(node.disk.state.seenEpoch()) >= 0) stream.put(node.address, hello.stream());
+            if (!(event instanceof Event.SnapshotFetched files) || node.leading() != null || files.stream() == stream.getOrDefault(node.address, 0L)) return List.of(event);
             node.installFetched();
             return List.of();
         }
@@ -120,35 +120,35 @@ final class FollowerBugs {
     /** A restarted primary resumes its old epoch. */
     static final class ResumeEpoch extends PlantedBug {
         @Override
-        public Standing onStart(Standing stored) {
-            Standing.Place place = stored.place();
-            if (place == null || stored.led().equals(Epoch.NONE)) return stored;
-            var view = place.view();
+        public PersistentState onStart(PersistentState stored) {
+            PersistentState.Assignment assignment = stored.assignment();
+            if (assignment == null || stored.ledEpoch().equals(Epoch.NONE)) return stored;
+            var view = assignment.view();
             var older = new GroupView(
                     view.clusterId(), view.group(), view.primaryEpoch(), 0, view.version(), view.primary(), view.replicas(), view.coordinatorUri(), view.owners(),
                     view.durability());
-            return new Standing(new Standing.Place(older, place.uri()), stored.seen(), new Epoch(stored.led().value() - 1));
+            return new PersistentState(new PersistentState.Assignment(older, assignment.uri()), stored.seenEpoch(), new Epoch(stored.ledEpoch().value() - 1));
         }
 
         /** Also defeats the rule that the first assignment after a restart starts no epoch. */
         @Override
         public List<Event> events(SimNode node, Event event) {
-            Standing.Place place = node.disk.standing.place();
-            if (place == null || !(event instanceof Event.ViewSeen)) return List.of(event);
-            return List.of(new Event.ViewSeen(place.view(), place.uri()), event);
+            PersistentState.Assignment assignment = node.disk.state.assignment();
+            if (assignment == null || !(event instanceof Event.ViewReceived)) return List.of(event);
+            return List.of(new Event.ViewReceived(assignment.view(), assignment.uri()), event);
         }
     }
 
     /** The highest epoch seen is lost at a restart. */
     static final class SeenEpochVolatile extends PlantedBug {
         @Override
-        public Standing onStart(Standing stored) {
-            Standing.Place place = stored.place();
-            if (place == null) return stored;
-            var view = place.view();
+        public PersistentState onStart(PersistentState stored) {
+            PersistentState.Assignment assignment = stored.assignment();
+            if (assignment == null) return stored;
+            var view = assignment.view();
             var forgotten = new GroupView(
-                    view.clusterId(), view.group(), stored.led(), 0, 0, view.primary(), view.replicas(), view.coordinatorUri(), view.owners(), view.durability());
-            return new Standing(new Standing.Place(forgotten, place.uri()), stored.led(), stored.led());
+                    view.clusterId(), view.group(), stored.ledEpoch(), 0, 0, view.primary(), view.replicas(), view.coordinatorUri(), view.owners(), view.durability());
+            return new PersistentState(new PersistentState.Assignment(forgotten, assignment.uri()), stored.ledEpoch(), stored.ledEpoch());
         }
     }
 

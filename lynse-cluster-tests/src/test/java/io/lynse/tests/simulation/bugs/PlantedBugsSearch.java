@@ -23,13 +23,13 @@ class PlantedBugsSearch {
     private static final int SEEDS_MAX = Integer.getInteger("lynse.seeds", 5_000);
 
     /** Bugs that directly lose acknowledged writes must be detected by an early seed. */
-    private static final List<String> SOON = List.of("ackBeforeFsync", "dropBeforeMarkStale", "unknownIsSuccess", "promoteStale");
+    private static final List<String> EASILY_DETECTED = List.of("ackBeforeFsync", "dropBeforeMarkStale", "unknownIsSuccess", "promoteStale");
 
-    private static final int SOON_MAX = 200;
+    private static final int EASILY_DETECTED_SEED_MAX = 200;
 
     static Set<String> bugs() {
-        String some = System.getProperty("lynse.bugs", "");
-        return some.isEmpty() ? PlantedBugs.ALL.keySet() : new TreeSet<>(List.of(some.split(",")));
+        String selected = System.getProperty("lynse.bugs", "");
+        return selected.isEmpty() ? PlantedBugs.ALL.keySet() : new TreeSet<>(List.of(selected.split(",")));
     }
 
     @ParameterizedTest
@@ -41,22 +41,22 @@ class PlantedBugsSearch {
         var threads = new ArrayList<Thread>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
             threads.add(Thread.ofPlatform().start(() -> {
-                for (long seed = next.getAndIncrement(); seed <= SEEDS_MAX && found.isEmpty(); seed = next.getAndIncrement()) finds(bug, seed, found);
+                for (long seed = next.getAndIncrement(); seed <= SEEDS_MAX && found.isEmpty(); seed = next.getAndIncrement()) trySeed(bug, seed, found);
             }));
         }
         for (Thread thread : threads) thread.join();
         System.out.println(bug + (found.isEmpty() ? " not found" : " found by seed " + found.firstKey() + ": " + found.firstEntry().getValue()));
         assertThat(found).isNotEmpty();
-        if (SOON.contains(bug)) assertThat(found.firstKey()).isLessThanOrEqualTo(SOON_MAX);
+        if (EASILY_DETECTED.contains(bug)) assertThat(found.firstKey()).isLessThanOrEqualTo(EASILY_DETECTED_SEED_MAX);
     }
 
-    private static void finds(String bug, long seed, Map<Long, String> found) {
+    private static void trySeed(String bug, long seed, Map<Long, String> found) {
         Supplier<PlantedBug> planted = Objects.requireNonNull(PlantedBugs.ALL.get(bug));
         try {
             Simulation.run(seed, planted.get(), false);
         } catch (Violation violation) {
             found.put(seed, String.valueOf(violation.getMessage()));
-        } catch (IllegalArgumentException | IllegalStateException noticed) {
+        } catch (IllegalArgumentException | IllegalStateException internalCheck) {
             // The state machine's own checks stopped the run, so this seed does not test an invariant.
         }
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class PlantedBugsTest {
 
     /** For each bug, a seed that detects it and the invariant that is violated. */
-    static final List<Arguments> FINDERS = List.of(
+    static final List<Arguments> DETECTING_SEEDS = List.of(
             arguments("ackBeforeFsync", 1, "in-sync members have every acknowledged write"),
             arguments("dropBeforeMarkStale", 1, "in-sync members have every acknowledged write"),
             arguments("unknownIsSuccess", 1, "no conflicting commits"),
@@ -87,14 +87,14 @@ class PlantedBugsTest {
             arguments("noFloor", 38, "a member on an outdated disk is never the primary"));
 
     @Test
-    void everyOneIsReplayed() {
-        assertThat(FINDERS.stream().map(finder -> finder.get()[0])).containsExactlyElementsOf(PlantedBugs.ALL.keySet());
+    void everyPlantedBugHasASeed() {
+        assertThat(DETECTING_SEEDS.stream().map(row -> row.get()[0])).containsExactlyElementsOf(PlantedBugs.ALL.keySet());
     }
 
     @ParameterizedTest(name = "{0} by seed {1}: {2}")
     @FieldSource("DETECTING_SEEDS")
-    void isFound(String bug, int seed, String rule) {
+    void isFound(String bug, int seed, String invariant) {
         Supplier<PlantedBug> planted = Objects.requireNonNull(PlantedBugs.ALL.get(bug));
-        assertThatThrownBy(() -> Simulation.run(seed, planted.get(), false)).isInstanceOf(Violation.class).hasMessageStartingWith(rule + ": ");
+        assertThatThrownBy(() -> Simulation.run(seed, planted.get(), false)).isInstanceOf(Violation.class).hasMessageStartingWith(invariant + ": ");
     }
 }

@@ -10,8 +10,8 @@ import io.lynse.model.Epoch;
 import io.lynse.model.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.membership.Standing;
-import io.lynse.shard.replication.Answer;
+import io.lynse.shard.membership.PersistentState;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
@@ -39,14 +39,14 @@ final class PrimaryBugs {
     static final class OwnAckBeforeFsync extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.Write && node.leading() != null ? List.of(event, new Event.Forced(new Lsn(node.disk.last() + 1))) : List.of(event);
+            return event instanceof Event.Write && node.leading() != null ? List.of(event, new Event.Fsynced(new Lsn(node.disk.last() + 1))) : List.of(event);
         }
     }
 
     /** A primary stops waiting for a member before the metadata has marked it stale. */
     static final class StaleOnHope extends PlantedBug {
         private final boolean onlyIfUnknown;
-        private final Map<String, Command.MarkStale> asked = new HashMap<>();
+        private final Map<String, Command.MarkStale> proposed = new HashMap<>();
 
         StaleOnHope(boolean onlyIfUnknown) {
             this.onlyIfUnknown = onlyIfUnknown;
@@ -55,20 +55,20 @@ final class PrimaryBugs {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Propose(Command.MarkStale stale)) asked.put(node.address, stale);
+                if (effect instanceof Effect.Propose(Command.MarkStale stale)) proposed.put(node.address, stale);
             }
             return effects;
         }
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            Command.MarkStale stale = asked.get(node.address);
+            Command.MarkStale stale = proposed.get(node.address);
             if (stale == null || onlyIfUnknown && !(event instanceof Event.GroupUnknown)) return List.of(event);
-            asked.remove(node.address);
-            MemberCore.ActiveMembers leading = node.leading();
+            proposed.remove(node.address);
+            MemberCore.InSyncMembers leading = node.leading();
             if (leading == null || !leading.epoch().equals(stale.epoch())) return List.of(event);
             var others = new ArrayList<ReplicaImage>();
-            for (MemberImage member : leading.counted()) {
+            for (MemberImage member : leading.members()) {
                 if (!member.equals(node.identity())) others.add(new ReplicaImage(member, member.equals(stale.member()) ? ReplicaState.STALE : ReplicaState.ACTIVE));
             }
             return List.of(new Event.GroupRead(new ShardGroupImage(stale.group(), node.identity(), stale.epoch(), stale.version() + 1, others)), event);
@@ -77,13 +77,13 @@ final class PrimaryBugs {
 
     /** A primary does not wait for a member whose MarkActive command is in flight. This is simulated with fake acknowledgements. */
     static final class ProposeBeforeCounting extends PlantedBug {
-        private final Map<String, MemberImage> asked = new HashMap<>();
+        private final Map<String, MemberImage> proposed = new HashMap<>();
         private final Map<String, Long> streams = new HashMap<>();
 
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Propose(Command.MarkActive active)) asked.put(node.address, active.member());
+                if (effect instanceof Effect.Propose(Command.MarkActive active)) proposed.put(node.address, active.member());
                 if (effect instanceof Effect.Send(MemberImage to, Hello hello)) streams.put(node.address + to, hello.stream());
             }
             return effects;
@@ -91,9 +91,9 @@ final class PrimaryBugs {
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            MemberImage member = asked.get(node.address);
-            MemberCore.ActiveMembers leading = node.leading();
-            if (leading == null || event instanceof Event.GroupRead) asked.remove(node.address);
+            MemberImage member = proposed.get(node.address);
+            MemberCore.InSyncMembers leading = node.leading();
+            if (leading == null || event instanceof Event.GroupRead) proposed.remove(node.address);
             if (member == null || leading == null || event instanceof Event.GroupRead) return List.of(event);
             Lsn last = new Lsn(node.disk.last());
             return List.of(event, new Event.Received(member, new Ack(new Fence(node.group.id, leading.epoch()), streams.getOrDefault(node.address + member, 0L), last, last.next(), 0)));
@@ -107,7 +107,7 @@ final class PrimaryBugs {
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            MemberCore.ActiveMembers leading = node.leading();
+            MemberCore.InSyncMembers leading = node.leading();
             if (leading == null) {
                 shift.remove(node.address);
                 known.remove(node.address);
@@ -119,7 +119,7 @@ final class PrimaryBugs {
                 return List.of(new Event.GroupRead(new ShardGroupImage(read.id(), read.primary(), read.epoch(), read.version() + shifted, read.replicas())));
             }
             Long version = known.get(node.address);
-            if (version == null || !(event instanceof Event.ViewSeen(GroupView view, _)) || !view.primaryEpoch().equals(leading.epoch())) return List.of(event);
+            if (version == null || !(event instanceof Event.ViewReceived(GroupView view, _)) || !view.primaryEpoch().equals(leading.epoch())) return List.of(event);
             shift.put(node.address, shifted + 1);
             var replicas = new ArrayList<ReplicaImage>();
             for (GroupView.Replica replica : view.replicas()) {
@@ -144,15 +144,15 @@ final class PrimaryBugs {
     static final class ServeBeforeAdopting extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            Standing.Place place = node.disk.standing.place();
-            if (place == null || !(event instanceof Event.ViewSeen(GroupView view, String uri)) || !view.newerThan(place.view())) return List.of(event);
-            if (!view.primary().is(uri, node.disk.node) || view.primaryEpoch().equals(place.view().primaryEpoch())) return List.of(event);
+            PersistentState.Assignment assignment = node.disk.state.assignment();
+            if (assignment == null || !(event instanceof Event.ViewReceived(GroupView view, String uri)) || !view.isNewerThan(assignment.view())) return List.of(event);
+            if (!view.primary().matches(uri, node.disk.node) || view.primaryEpoch().equals(assignment.view().primaryEpoch())) return List.of(event);
             var replicas = new ArrayList<GroupView.Replica>();
             for (GroupView.Replica replica : view.replicas()) {
-                boolean wasActive = place.view().replicas().stream().anyMatch(before -> before.member().equals(replica.member()) && before.state() == ReplicaState.ACTIVE);
+                boolean wasActive = assignment.view().replicas().stream().anyMatch(before -> before.member().equals(replica.member()) && before.state() == ReplicaState.ACTIVE);
                 replicas.add(new GroupView.Replica(replica.member(), wasActive ? ReplicaState.ACTIVE : ReplicaState.STALE));
             }
-            return List.of(new Event.ViewSeen(
+            return List.of(new Event.ViewReceived(
                     view.withReplicas(replicas), uri));
         }
     }
@@ -164,12 +164,12 @@ final class PrimaryBugs {
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            MemberCore.ActiveMembers leading = node.leading();
+            MemberCore.InSyncMembers leading = node.leading();
             if (leading == null) return List.of(event);
             if (!leading.epoch().equals(led.put(node.address, leading.epoch()))) inherited.put(node.address, new Lsn(node.disk.last()));
-            if (event instanceof Event.Received(MemberImage from, Ack ack) && !leading.counted().contains(from) && ack.durable().compareTo(leading.committed()) >= 0) {
-                Lsn level = inherited.getOrDefault(node.address, Lsn.NONE);
-                if (ack.durable().compareTo(level) < 0) return List.of(new Event.Received(from, new Ack(ack.fence(), ack.stream(), level, ack.next(), ack.frames())));
+            if (event instanceof Event.Received(MemberImage from, Ack ack) && !leading.members().contains(from) && ack.durable().compareTo(leading.committed()) >= 0) {
+                Lsn inheritedEnd = inherited.getOrDefault(node.address, Lsn.NONE);
+                if (ack.durable().compareTo(inheritedEnd) < 0) return List.of(new Event.Received(from, new Ack(ack.fence(), ack.stream(), inheritedEnd, ack.next(), ack.frames())));
             }
             return List.of(event);
         }
@@ -194,8 +194,8 @@ final class PrimaryBugs {
         @Override
         public List<Event> events(SimNode node, Event event) {
             if (node.leading() == null || !(event instanceof Event.Received(MemberImage from, Ack ack))) return List.of(event);
-            Lsn most = best.merge(new Stream(node.address, ack.epoch(), from.uri()), ack.durable(), (a, b) -> a.compareTo(b) > 0 ? a : b);
-            return List.of(new Event.Received(from, new Ack(ack.fence(), ack.stream(), most, ack.next(), ack.frames())));
+            Lsn highest = best.merge(new Stream(node.address, ack.epoch(), from.uri()), ack.durable(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+            return List.of(new Event.Received(from, new Ack(ack.fence(), ack.stream(), highest, ack.next(), ack.frames())));
         }
     }
 
@@ -206,7 +206,7 @@ final class PrimaryBugs {
             if (node.leading() == null || !(event instanceof Event.Write retried)) return List.of(event);
             for (long lsn = Math.max(1, node.disk.checkpointLsn()); lsn <= node.disk.last(); lsn++) {
                 if (!node.disk.entry(lsn).writeId().equals(retried.writeId())) continue;
-                node.answer(retried.request(), new Answer.Written(new Lsn(lsn), new SimEntry.Done(true)));
+                node.respond(retried.request(), new RequestResult.Written(new Lsn(lsn), new SimEntry.Done(true)));
                 return List.of();
             }
             return List.of(event);
@@ -215,19 +215,19 @@ final class PrimaryBugs {
 
     /** Members receive different durability settings than those in the metadata. */
     static final class OtherDurability extends PlantedBug {
-        private final UnaryOperator<Durability> shown;
+        private final UnaryOperator<Durability> transform;
 
-        OtherDurability(UnaryOperator<Durability> shown) {
-            this.shown = shown;
+        OtherDurability(UnaryOperator<Durability> transform) {
+            this.transform = transform;
         }
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            if (!(event instanceof Event.ViewSeen(GroupView view, String uri))) return List.of(event);
-            return List.of(new Event.ViewSeen(
+            if (!(event instanceof Event.ViewReceived(GroupView view, String uri))) return List.of(event);
+            return List.of(new Event.ViewReceived(
                     new GroupView(
                             view.clusterId(), view.group(), view.primaryEpoch(), view.metaEpoch(), view.version(), view.primary(), view.replicas(),
-                            view.coordinatorUri(), view.owners(), shown.apply(view.durability())),
+                            view.coordinatorUri(), view.owners(), transform.apply(view.durability())),
                     uri));
         }
     }
@@ -271,10 +271,10 @@ final class PrimaryBugs {
                     .toList();
         }
 
-        private static Lsn keep(SimNode node, Report report, Lsn right) {
-            Lsn end = right;
-            for (EpochEnd mine : node.disk.found().history().ends()) {
-                if (mine.epoch().compareTo(report.history().lastEpoch()) <= 0) end = mine.last();
+        private static Lsn keep(SimNode node, Report report, Lsn correct) {
+            Lsn end = correct;
+            for (EpochEnd epochEnd : node.disk.recoveredLog().history().ends()) {
+                if (epochEnd.epoch().compareTo(report.history().lastEpoch()) <= 0) end = epochEnd.last();
             }
             return end.compareTo(report.history().last()) < 0 ? end : report.history().last();
         }

@@ -42,7 +42,7 @@ final class ReadBugs {
     /** An unconfirmed read is not marked as such. */
     static final class UnconfirmedUntold extends PlantedBug {
         @Override
-        public String toldUnconfirmed(String reason) {
+        public String reportedUnconfirmedReason(String reason) {
             return "";
         }
     }

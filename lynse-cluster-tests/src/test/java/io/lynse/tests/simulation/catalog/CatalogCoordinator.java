@@ -14,7 +14,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
-import io.lynse.tests.simulation.Chance;
+import io.lynse.tests.simulation.RandomSource;
 import io.lynse.tests.simulation.SimMetadata;
 import io.lynse.tests.simulation.Violation;
 import io.lynse.tests.simulation.World;
@@ -37,36 +37,36 @@ final class CatalogCoordinator {
      *
      * @param asOf the meta epoch of the image in which it was found
      */
-    record Found(CollectionImage collection, long asOf) {}
+    record ResolvedCollection(CollectionImage collection, long asOf) {}
 
     /** A row that was inserted. */
     record Inserted(long row, long value) {}
 
-    private static final long CALL_MAX = 400 * World.MILLI;
+    private static final long CALL_TIMEOUT = 400 * World.MILLI;
     private static final long RETRIES = 4;
     private static final int ROUNDS_MAX = 5; // maximum rounds of id collisions for one insert
-    private static final long RECONCILE_AGAIN = 3 * World.SECOND;
+    private static final long RECONCILE_INTERVAL = 3 * World.SECOND;
 
     final String address;
-    private final CatalogWorld cluster;
+    private final CatalogSimulation cluster;
     private final World world;
-    private final Chance chance;
+    private final RandomSource random;
     private final Map<CollectionId, IdBlock> blocks = new HashMap<>();
     private final Map<CatalogGroup, Long> reconciled = new HashMap<>(); // the group's epoch at its last reconciliation
     private final Map<CatalogGroup, Long> reconciledAt = new HashMap<>();
-    private final Set<CatalogGroup> doubted = new HashSet<>();
+    private final Set<CatalogGroup> needsReconciliation = new HashSet<>();
     private final Set<CatalogGroup> reconciling = new HashSet<>();
     private ClusterImage image;
     private long incarnation;
 
-    CatalogCoordinator(CatalogWorld cluster, String address) {
+    CatalogCoordinator(CatalogSimulation cluster, String address) {
         this.cluster = cluster;
         this.world = cluster.world;
-        chance = world.chance("coordinator " + address);
+        random = world.randomSource("coordinator " + address);
         this.address = address;
         image = cluster.metadata.image();
         cluster.metadata.watch(seen -> {
-            if (!cluster.network.isCut("metadata", address)) see(seen);
+            if (!cluster.network.isCut("metadata", address)) updateImage(seen);
         });
         start();
     }
@@ -78,15 +78,15 @@ final class CatalogCoordinator {
         blocks.clear();
         reconciled.clear();
         reconciledAt.clear();
-        doubted.clear();
+        needsReconciliation.clear();
         reconciling.clear();
-        lookAfter();
+        reconcileGroups();
     }
 
     /** Looks up a collection in this coordinator's image. Returns null if there is none. */
-    @Nullable Found find(CollectionName name) {
+    @Nullable ResolvedCollection find(CollectionName name) {
         CollectionImage collection = image.collection(name);
-        return collection == null ? null : new Found(collection, image.metaEpoch());
+        return collection == null ? null : new ResolvedCollection(collection, image.metaEpoch());
     }
 
     // ---- client requests
@@ -94,7 +94,7 @@ final class CatalogCoordinator {
     void create(CollectionName name) {
         propose(new Command.DeclareCollection(name, new CollectionSpec(4, ElementType.FLOAT32, null), null), accepted -> {
             for (MetadataRecord record : accepted.records()) {
-                if (record instanceof MetadataRecord.CollectionDeclared(CollectionImage declared)) everywhere(new CatalogRepair.Create(declared));
+                if (record instanceof MetadataRecord.CollectionDeclared(CollectionImage declared)) sendToAllGroups(new CatalogRepair.Create(declared));
             }
         });
     }
@@ -102,7 +102,7 @@ final class CatalogCoordinator {
     void drop(CollectionName name) {
         propose(new Command.DropCollection(name), accepted -> {
             for (MetadataRecord record : accepted.records()) {
-                if (record instanceof MetadataRecord.CollectionDropped(CollectionId dropped)) everywhere(new CatalogRepair.Drop(dropped));
+                if (record instanceof MetadataRecord.CollectionDropped(CollectionId dropped)) sendToAllGroups(new CatalogRepair.Drop(dropped));
             }
         });
     }
@@ -112,8 +112,8 @@ final class CatalogCoordinator {
      *
      * @param value this value and the next few are reserved for this request
      */
-    void insert(Found into, long value, int round, Consumer<Inserted> done) {
-        take(into, 0, id -> put(into, id, value, RETRIES, result -> {
+    void insert(ResolvedCollection into, long value, int round, Consumer<Inserted> done) {
+        generateId(into, 0, id -> put(into, id, value, RETRIES, result -> {
             if (result == CatalogGroup.Insert.DONE) done.accept(new Inserted(id, value));
             if (result != CatalogGroup.Insert.ID_TAKEN || round == ROUNDS_MAX) return;
             blocks.remove(into.collection().id());
@@ -126,110 +126,110 @@ final class CatalogCoordinator {
      *
      * @param then receives the result; never called if the outcome stays unknown
      */
-    void put(Found into, long id, long value, long retries, Consumer<CatalogGroup.Insert> then) {
+    void put(ResolvedCollection into, long id, long value, long retries, Consumer<CatalogGroup.Insert> then) {
         CatalogGroup group = cluster.group(into.collection(), id);
-        cluster.ghost.sends(into, value);
-        call(group, there -> there.insert(into.collection().id(), id, value), result -> {
-            if (result == CatalogGroup.Insert.NO_COLLECTION) doubted.add(group);
+        cluster.oracle.onSend(into, value);
+        call(group, target -> target.insert(into.collection().id(), id, value), result -> {
+            if (result == CatalogGroup.Insert.NO_COLLECTION) needsReconciliation.add(group);
             if (result != null && result != CatalogGroup.Insert.NO_COLLECTION) then.accept(result);
-            else if (retries > 0) later(100 * World.MILLI, () -> put(into, id, value, retries - 1, then));
+            else if (retries > 0) schedule(100 * World.MILLI, () -> put(into, id, value, retries - 1, then));
         });
     }
 
-    void read(Found from, long id) {
-        call(cluster.group(from.collection(), id), there -> there.read(from.collection().id(), id), value -> {
-            if (value != null) cluster.ghost.reads(from, id, value);
+    void read(ResolvedCollection from, long id) {
+        call(cluster.group(from.collection(), id), target -> target.read(from.collection().id(), id), value -> {
+            if (value != null) cluster.oracle.onRead(from, id, value);
         });
     }
 
-    private void take(Found into, int tries, LongConsumer then) {
+    private void generateId(ResolvedCollection into, int tries, LongConsumer then) {
         CollectionImage collection = into.collection();
         IdBlock block = blocks.computeIfAbsent(collection.id(), _ -> new IdBlock());
         switch (block.take(1)) {
             case IdBlock.Next.Taken(Ids.Range ids) -> {
-                cluster.ghost.gives(into, ids.intAt(0), address);
+                cluster.oracle.onIdAllocated(into, ids.intAt(0), address);
                 then.accept(ids.intAt(0));
             }
-            case IdBlock.Next.AskFloor() -> floor(collection, 0, new ArrayDeque<>(cluster.groups), lowest -> {
-                block.floor(lowest);
-                take(into, tries, then);
+            case IdBlock.Next.NeedsFloor() -> findIdFloor(collection, 0, new ArrayDeque<>(cluster.groups), lowest -> {
+                block.setFloor(lowest);
+                generateId(into, tries, then);
             });
-            case IdBlock.Next.Ask(long count, long atLeast) -> ask(new Command.AllocateIds(collection.id(), count, atLeast), reply -> {
+            case IdBlock.Next.NeedsAllocation(long count, long atLeast) -> callMetadata(new Command.AllocateIds(collection.id(), count, atLeast), reply -> {
                 switch (reply) {
-                    case SimMetadata.Reply.Answered(Decision.Accepted(var records), _) -> {
+                    case SimMetadata.Reply.Decided(Decision.Accepted(var records), _) -> {
                         var granted = (MetadataRecord.IdsAllocated) records.getFirst();
-                        block.granted(granted.first(), granted.count());
+                        block.onAllocated(granted.first(), granted.count());
                     }
-                    case SimMetadata.Reply.Answered _ -> {
+                    case SimMetadata.Reply.Decided _ -> {
                         return; // the collection has been dropped
                     }
-                    case SimMetadata.Reply.Refused(), SimMetadata.Reply.Unknown() -> {
+                    case SimMetadata.Reply.NoQuorum(), SimMetadata.Reply.Unknown() -> {
                         if (tries == RETRIES) return;
-                        if (cluster.bug.expectsItsBlock()) block.granted(Math.max(collection.nextId(), atLeast), count);
+                        if (cluster.bug.assumesLostAllocation()) block.onAllocated(Math.max(collection.nextId(), atLeast), count);
                     }
                 }
-                take(into, tries + 1, then);
+                generateId(into, tries + 1, then);
             });
         }
     }
 
-    private void floor(CollectionImage collection, long lowest, ArrayDeque<CatalogGroup> groups, LongConsumer then) {
+    private void findIdFloor(CollectionImage collection, long lowest, ArrayDeque<CatalogGroup> groups, LongConsumer then) {
         if (groups.isEmpty()) {
             then.accept(lowest);
             return;
         }
-        call(groups.remove(), there -> there.floor(collection.id()), floor -> {
-            if (floor != null) floor(collection, Math.max(lowest, floor), groups, then);
+        call(groups.remove(), target -> target.floor(collection.id()), groupFloor -> {
+            if (groupFloor != null) findIdFloor(collection, Math.max(lowest, groupFloor), groups, then);
         });
     }
 
     // ---- reconciliation
 
-    private void everywhere(CatalogRepair change) {
+    private void sendToAllGroups(CatalogRepair change) {
         for (CatalogGroup group : cluster.groups) {
             send(group, change, done -> {
-                if (!done) doubted.add(group);
+                if (!done) needsReconciliation.add(group);
             });
         }
     }
 
-    private void lookAfter() {
+    private void reconcileGroups() {
         for (CatalogGroup group : cluster.groups) {
-            boolean again = world.now() - reconciledAt.getOrDefault(group, 0L) >= RECONCILE_AGAIN && cluster.bug.reconcilesAgain();
-            boolean stands = reconciled.getOrDefault(group, 0L) == group.epoch() && !doubted.contains(group) && !again;
-            if (!group.isUp() || stands || !reconciling.add(group)) continue;
-            doubted.remove(group);
+            boolean due = world.now() - reconciledAt.getOrDefault(group, 0L) >= RECONCILE_INTERVAL && cluster.bug.reconcilesPeriodically();
+            boolean upToDate = reconciled.getOrDefault(group, 0L) == group.epoch() && !needsReconciliation.contains(group) && !due;
+            if (!group.isUp() || upToDate || !reconciling.add(group)) continue;
+            needsReconciliation.remove(group);
             reconcile(group, group.epoch(), new Reconciliation(group.id));
         }
-        later(300 * World.MILLI, this::lookAfter);
+        schedule(300 * World.MILLI, this::reconcileGroups);
     }
 
     /** Abandons a reconciliation. It is retried later. */
-    private void failed(CatalogGroup group) {
+    private void abandonReconciliation(CatalogGroup group) {
         reconciled.remove(group);
         reconciling.remove(group);
     }
 
     private void reconcile(CatalogGroup group, long epoch, Reconciliation reconciliation) {
         switch (reconciliation.next()) {
-            case Step.ListHoldings() -> call(group, CatalogGroup::holdings, there -> {
-                if (there == null) {
-                    failed(group);
+            case Step.ListCatalog() -> call(group, CatalogGroup::catalog, catalog -> {
+                if (catalog == null) {
+                    abandonReconciliation(group);
                     return;
                 }
-                reconciliation.listed(there);
+                reconciliation.onListed(catalog);
                 reconcile(group, epoch, reconciliation);
             });
-            case Step.ConfirmImage() -> confirmed(confirmed -> {
+            case Step.ConfirmImage() -> readConfirmedImage(confirmed -> {
                 if (confirmed == null) {
-                    failed(group);
+                    abandonReconciliation(group);
                     return;
                 }
-                reconciliation.confirmed(confirmed);
+                reconciliation.onImageConfirmed(confirmed);
                 reconcile(group, epoch, reconciliation);
             });
             case Step.Repair(List<CatalogRepair> repairs) -> repair(group, new ArrayDeque<>(repairs), () -> {
-                reconciliation.repaired();
+                reconciliation.onRepaired();
                 reconcile(group, epoch, reconciliation);
             });
             case Step.Done() -> {
@@ -248,32 +248,32 @@ final class CatalogCoordinator {
         }
         send(group, repairs.remove(), done -> {
             if (done) repair(group, repairs, then);
-            else failed(group);
+            else abandonReconciliation(group);
         });
     }
 
-    private void confirmed(Consumer<@Nullable ClusterImage> then) {
-        if (!cluster.bug.confirms()) {
+    private void readConfirmedImage(Consumer<@Nullable ClusterImage> then) {
+        if (!cluster.bug.confirmsImage()) {
             then.accept(image);
             return;
         }
         if (cluster.network.isCut(address, "metadata")) {
-            later(CALL_MAX, () -> then.accept(null));
+            schedule(CALL_TIMEOUT, () -> then.accept(null));
             return;
         }
-        long was = incarnation;
+        long startedIncarnation = incarnation;
         cluster.metadata.read(reply -> {
-            if (was == incarnation) then.accept(reply instanceof SimMetadata.Reply.Answered(_, ClusterImage read) ? read : null);
+            if (startedIncarnation == incarnation) then.accept(reply instanceof SimMetadata.Reply.Decided(_, ClusterImage read) ? read : null);
         });
     }
 
     // ---- helpers
 
     private void send(CatalogGroup group, CatalogRepair change, Consumer<Boolean> done) {
-        call(group, there -> {
-            there.carryOut(change);
+        call(group, target -> {
+            target.apply(change);
             return true;
-        }, did -> done.accept(did != null));
+        }, result -> done.accept(result != null));
     }
 
     /**
@@ -282,56 +282,56 @@ final class CatalogCoordinator {
      * @param then receives the response, or null after a timeout; the work may then have been done, or may still be done later
      */
     private <T> void call(CatalogGroup group, Function<CatalogGroup, @Nullable T> work, Consumer<@Nullable T> then) {
-        boolean[] over = {false};
-        long was = incarnation;
+        boolean[] finished = {false};
+        long startedIncarnation = incarnation;
         cluster.network.send(address, group.address, () -> {
             Runnable arrive = () -> {
                 if (!group.isUp()) return;
                 T result = work.apply(group);
                 cluster.network.send(group.address, address, () -> {
-                    if (over[0] || was != incarnation) return;
-                    over[0] = true;
+                    if (finished[0] || startedIncarnation != incarnation) return;
+                    finished[0] = true;
                     then.accept(result);
                 });
             };
             // Sometimes delay the request until long after the caller has timed out.
-            if (chance.of(0.02)) world.after(chance.between(0, 3 * World.SECOND), arrive);
+            if (random.chance(0.02)) world.schedule(random.between(0, 3 * World.SECOND), arrive);
             else arrive.run();
         });
-        later(CALL_MAX, () -> {
-            if (over[0]) return;
-            over[0] = true;
+        schedule(CALL_TIMEOUT, () -> {
+            if (finished[0]) return;
+            finished[0] = true;
             then.accept(null);
         });
     }
 
     private void propose(Command command, Consumer<Decision.Accepted> accepted) {
-        ask(command, reply -> {
-            if (reply instanceof SimMetadata.Reply.Answered(Decision.Accepted decision, _)) accepted.accept(decision);
+        callMetadata(command, reply -> {
+            if (reply instanceof SimMetadata.Reply.Decided(Decision.Accepted decision, _)) accepted.accept(decision);
         });
     }
 
-    private void ask(Command command, Consumer<SimMetadata.Reply> then) {
-        long was = incarnation;
+    private void callMetadata(Command command, Consumer<SimMetadata.Reply> then) {
+        long startedIncarnation = incarnation;
         if (cluster.network.isCut(address, "metadata")) {
-            later(CALL_MAX, () -> then.accept(new SimMetadata.Reply.Unknown()));
+            schedule(CALL_TIMEOUT, () -> then.accept(new SimMetadata.Reply.Unknown()));
             return;
         }
         cluster.metadata.propose(command, reply -> {
-            if (was != incarnation) return;
-            if (reply instanceof SimMetadata.Reply.Answered(_, ClusterImage after)) see(after);
+            if (startedIncarnation != incarnation) return;
+            if (reply instanceof SimMetadata.Reply.Decided(_, ClusterImage after)) updateImage(after);
             then.accept(reply);
         });
     }
 
-    private void see(ClusterImage seen) {
+    private void updateImage(ClusterImage seen) {
         if (seen.metaEpoch() > image.metaEpoch()) image = seen;
     }
 
-    private void later(long delay, Runnable work) {
-        long was = incarnation;
-        world.after(delay, () -> {
-            if (was == incarnation) work.run();
+    private void schedule(long delay, Runnable work) {
+        long startedIncarnation = incarnation;
+        world.schedule(delay, () -> {
+            if (startedIncarnation == incarnation) work.run();
         });
     }
 }

@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation.catalog;
 
 import io.lynse.coordinator.collection.CatalogRepair;
-import io.lynse.coordinator.shardclient.Holdings;
+import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
@@ -46,7 +46,7 @@ final class CatalogGroup {
         this.up = up;
     }
 
-    void carryOut(CatalogRepair change) {
+    void apply(CatalogRepair change) {
         switch (change) {
             case CatalogRepair.CreateDatabase(String database) -> databases.add(database);
             case CatalogRepair.DropDatabase(String database, _) -> databases.remove(database);
@@ -61,28 +61,28 @@ final class CatalogGroup {
      *
      * @param value unique to the request; a retry returns the cached result
      */
-    Insert insert(CollectionId in, long row, long value) {
-        Insert before = results.get(value);
-        if (before != null) return before;
-        Collection collection = collections.get(in);
+    Insert insert(CollectionId collectionId, long row, long value) {
+        Insert cached = results.get(value);
+        if (cached != null) return cached;
+        Collection collection = collections.get(collectionId);
         if (collection == null) return Insert.NO_COLLECTION; // rejected before it is appended, so no result is cached
         Insert result = collection.rows.putIfAbsent(row, value) == null ? Insert.DONE : Insert.ID_TAKEN;
         results.put(value, result);
         return result;
     }
 
-    @Nullable Long read(CollectionId in, long row) {
-        Collection collection = collections.get(in);
+    @Nullable Long read(CollectionId collectionId, long row) {
+        Collection collection = collections.get(collectionId);
         return collection == null ? null : collection.rows.get(row);
     }
 
     /** Returns the lowest id above all rows of the collection. */
-    long floor(CollectionId in) {
-        Collection collection = collections.get(in);
+    long floor(CollectionId collectionId) {
+        Collection collection = collections.get(collectionId);
         return collection == null || collection.rows.isEmpty() ? 0 : collection.rows.lastKey() + 1;
     }
 
-    Holdings holdings() {
-        return new Holdings(databases.stream().toList(), collections.values().stream().map(Collection::info).toList(), Map.of());
+    GroupCatalog catalog() {
+        return new GroupCatalog(databases.stream().toList(), collections.values().stream().map(Collection::info).toList(), Map.of());
     }
 }

@@ -23,51 +23,51 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Drops and re-creates collections while groups are down, and generates ids. Checks that no dropped row reappears, no row is lost, and no id is allocated twice. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}. */
 class CatalogSimulationPropertyTest {
 
-    private static final long FIRST = Long.getLong("lynse.seed", 1);
+    private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
     private static final int SEEDS = Integer.getInteger("lynse.seeds", 1_000);
-    private static final int FINDS_WITHIN = 200;
+    private static final int DETECTION_SEEDS_MAX = 200;
 
     @Test
-    void noRuleIsBroken() {
-        List<CatalogWorld> runs = LongStream.range(FIRST, FIRST + SEEDS).parallel().mapToObj(CatalogSimulationPropertyTest::passed).toList();
+    void noInvariantIsViolated() {
+        List<CatalogSimulation> runs = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).parallel().mapToObj(CatalogSimulationPropertyTest::runSeed).toList();
         System.out.printf("catalogs: per seed %.0f operations, %.0f ids, %.0f faults, %.0f messages%n",
                 runs.stream().mapToLong(run -> run.world.counts.operations).average().orElse(0),
-                runs.stream().mapToLong(run -> run.ghost.ids).average().orElse(0),
+                runs.stream().mapToLong(run -> run.oracle.allocatedIdCount).average().orElse(0),
                 runs.stream().mapToLong(run -> run.world.counts.faults).average().orElse(0),
                 runs.stream().mapToLong(run -> run.world.counts.messages).average().orElse(0));
-        if (SEEDS >= 100) assertThat(runs.stream().mapToLong(run -> run.ghost.ids).average().orElse(0)).isGreaterThan(20);
+        if (SEEDS >= 100) assertThat(runs.stream().mapToLong(run -> run.oracle.allocatedIdCount).average().orElse(0)).isGreaterThan(20);
     }
 
     static final List<Arguments> PLANTED = List.of(
-            arguments("a coordinator assumes which ids a lost allocation granted", (Supplier<CatalogWorld.Bug>) ExpectsItsBlock::new, "an id is allocated only once"),
-            arguments("a re-created collection gets its old id", (Supplier<CatalogWorld.Bug>) ReuseCollectionId::new, "no row of a dropped collection reappears"),
-            arguments("reconciliation uses the coordinator's unconfirmed image", (Supplier<CatalogWorld.Bug>) LocalImage::new, "groups hold only collections that the metadata allocated"),
-            arguments("a group is reconciled only once per epoch", (Supplier<CatalogWorld.Bug>) OnceAnEpoch::new, "every group has exactly the declared collections"));
+            arguments("a coordinator assumes which ids a lost allocation granted", (Supplier<CatalogSimulation.Bug>) ExpectsItsBlock::new, "an id is allocated only once"),
+            arguments("a re-created collection gets its old id", (Supplier<CatalogSimulation.Bug>) ReuseCollectionId::new, "no row of a dropped collection reappears"),
+            arguments("reconciliation uses the coordinator's unconfirmed image", (Supplier<CatalogSimulation.Bug>) LocalImage::new, "groups hold only collections that the metadata allocated"),
+            arguments("a group is reconciled only once per epoch", (Supplier<CatalogSimulation.Bug>) OnceAnEpoch::new, "every group has exactly the declared collections"));
 
     @ParameterizedTest(name = "{0}: {2}")
     @FieldSource("PLANTED")
-    void aPlantedMistakeIsFound(String mistake, Supplier<CatalogWorld.Bug> bug, String rule) {
-        assertThatThrownBy(() -> LongStream.rangeClosed(1, FINDS_WITHIN).forEach(seed -> CatalogWorld.run(seed, bug.get())))
+    void detectsPlantedBug(String description, Supplier<CatalogSimulation.Bug> bug, String invariant) {
+        assertThatThrownBy(() -> LongStream.rangeClosed(1, DETECTION_SEEDS_MAX).forEach(seed -> CatalogSimulation.run(seed, bug.get())))
                 .isInstanceOf(Violation.class)
-                .hasMessageStartingWith(rule + ": ");
+                .hasMessageStartingWith(invariant + ": ");
     }
 
-    private static CatalogWorld passed(long seed) {
+    private static CatalogSimulation runSeed(long seed) {
         try {
-            return CatalogWorld.run(seed, new CatalogWorld.Bug());
+            return CatalogSimulation.run(seed, new CatalogSimulation.Bug());
         } catch (RuntimeException violation) {
             throw new AssertionError("seed " + seed, violation);
         }
     }
 
-    private static final class ExpectsItsBlock extends CatalogWorld.Bug {
+    private static final class ExpectsItsBlock extends CatalogSimulation.Bug {
         @Override
-        boolean expectsItsBlock() {
+        boolean assumesLostAllocation() {
             return true;
         }
     }
 
-    private static final class ReuseCollectionId extends CatalogWorld.Bug {
+    private static final class ReuseCollectionId extends CatalogSimulation.Bug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
             Decision decision = super.decide(image, command);
@@ -87,16 +87,16 @@ class CatalogSimulationPropertyTest {
         }
     }
 
-    private static final class LocalImage extends CatalogWorld.Bug {
+    private static final class LocalImage extends CatalogSimulation.Bug {
         @Override
-        boolean confirms() {
+        boolean confirmsImage() {
             return false;
         }
     }
 
-    private static final class OnceAnEpoch extends CatalogWorld.Bug {
+    private static final class OnceAnEpoch extends CatalogSimulation.Bug {
         @Override
-        boolean reconcilesAgain() {
+        boolean reconcilesPeriodically() {
             return false;
         }
     }

@@ -25,23 +25,23 @@ public final class HalfFlatFormat extends FlatVectorsFormat {
     private static final String NAME = "LynseHalfFlat";
 
     private final FlatVectorsScorer scorer;
-    private final FlatVectorsFormat bytes;
+    private final FlatVectorsFormat byteFormat;
 
     /** @param scorer a float32 scorer, which receives {@link HalfVectorValues} */
     public HalfFlatFormat(FlatVectorsScorer scorer) {
         super(NAME);
         this.scorer = scorer;
-        bytes = new Lucene99FlatVectorsFormat(scorer);
+        byteFormat = new Lucene99FlatVectorsFormat(scorer);
     }
 
     @Override
     public FlatVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
-        return new HalfFlatWriter(bytes.fieldsWriter(state), scorer);
+        return new HalfFlatWriter(byteFormat.fieldsWriter(state), scorer);
     }
 
     @Override
     public FlatVectorsReader fieldsReader(SegmentReadState state) throws IOException {
-        return HalfFlatReader.open(bytes, state, scorer);
+        return HalfFlatReader.open(byteFormat, state, scorer);
     }
 
     /** Returns the field info of the byte vector field that Lucene's flat format stores. */

@@ -16,12 +16,12 @@ import org.apache.lucene.util.hnsw.RandomVectorScorer;
 /** Reads stored byte vectors as float16 vectors. See {@link HalfFlatFormat}. */
 final class HalfFlatReader extends FlatVectorsReader {
 
-    private final FlatVectorsReader bytes;
+    private final FlatVectorsReader byteReader;
     private final FlatVectorsScorer scorer;
     private final FieldInfos fields;
 
-    private HalfFlatReader(FlatVectorsReader bytes, FlatVectorsScorer scorer, FieldInfos fields) {
-        this.bytes = bytes;
+    private HalfFlatReader(FlatVectorsReader byteReader, FlatVectorsScorer scorer, FieldInfos fields) {
+        this.byteReader = byteReader;
         this.scorer = scorer;
         this.fields = fields;
     }
@@ -52,47 +52,47 @@ final class HalfFlatReader extends FlatVectorsReader {
 
     @Override
     public FloatVectorValues getFloatVectorValues(String field) throws IOException {
-        return new HalfVectorValues(bytes.getByteVectorValues(field));
+        return new HalfVectorValues(byteReader.getByteVectorValues(field));
     }
 
     /** Returns the raw stored rows, for merges. */
     @Override
     public ByteVectorValues getByteVectorValues(String field) throws IOException {
-        return bytes.getByteVectorValues(field);
+        return byteReader.getByteVectorValues(field);
     }
 
     @Override
     public FlatVectorsReader getMergeInstance() throws IOException {
-        return new HalfFlatReader(bytes.getMergeInstance(), scorer, fields);
+        return new HalfFlatReader(byteReader.getMergeInstance(), scorer, fields);
     }
 
     @Override
     public void finishMerge() throws IOException {
-        bytes.finishMerge();
+        byteReader.finishMerge();
     }
 
     @Override
     public int getVectorCount(FieldInfo field) throws IOException {
-        return bytes.getVectorCount(field);
+        return byteReader.getVectorCount(field);
     }
 
     @Override
     public Map<String, Long> getOffHeapByteSize(FieldInfo field) {
-        return bytes.getOffHeapByteSize(field);
+        return byteReader.getOffHeapByteSize(field);
     }
 
     @Override
     public void checkIntegrity() throws IOException {
-        bytes.checkIntegrity();
+        byteReader.checkIntegrity();
     }
 
     @Override
     public long ramBytesUsed() {
-        return bytes.ramBytesUsed();
+        return byteReader.ramBytesUsed();
     }
 
     @Override
     public void close() throws IOException {
-        bytes.close();
+        byteReader.close();
     }
 }

@@ -16,53 +16,53 @@ import org.apache.lucene.index.Sorter;
 /** Converts vectors to float16 and writes them as byte vectors. See {@link HalfFlatFormat}. */
 final class HalfFlatWriter extends FlatVectorsWriter {
 
-    private final FlatVectorsWriter bytes;
+    private final FlatVectorsWriter byteWriter;
 
-    HalfFlatWriter(FlatVectorsWriter bytes, FlatVectorsScorer scorer) {
+    HalfFlatWriter(FlatVectorsWriter byteWriter, FlatVectorsScorer scorer) {
         super(scorer);
-        this.bytes = bytes;
+        this.byteWriter = byteWriter;
     }
 
     @Override
     @SuppressWarnings("unchecked") // A byte vector field has byte[] values.
     public FlatFieldVectorsWriter<?> addField(FieldInfo field) throws IOException {
-        return new Field((FlatFieldVectorsWriter<byte[]>) bytes.addField(HalfFlatFormat.asBytes(field)), field.getVectorDimension());
+        return new FieldWriter((FlatFieldVectorsWriter<byte[]>) byteWriter.addField(HalfFlatFormat.asBytes(field)), field.getVectorDimension());
     }
 
     @Override
     public void flush(int maxDoc, Sorter.DocMap sorted) throws IOException {
-        bytes.flush(maxDoc, sorted);
+        byteWriter.flush(maxDoc, sorted);
     }
 
     /** Copies the raw bytes, so all source segments must also use this format. */
     @Override
     public void mergeOneFlatVectorField(FieldInfo field, MergeState merge) throws IOException {
-        bytes.mergeOneFlatVectorField(HalfFlatFormat.asBytes(field), merge);
+        byteWriter.mergeOneFlatVectorField(HalfFlatFormat.asBytes(field), merge);
     }
 
     @Override
     public void finish() throws IOException {
-        bytes.finish();
+        byteWriter.finish();
     }
 
     @Override
     public long ramBytesUsed() {
-        return bytes.ramBytesUsed();
+        return byteWriter.ramBytesUsed();
     }
 
     @Override
     public void close() throws IOException {
-        bytes.close();
+        byteWriter.close();
     }
 
-    private static final class Field extends FlatFieldVectorsWriter<float[]> {
+    private static final class FieldWriter extends FlatFieldVectorsWriter<float[]> {
 
         private final FlatFieldVectorsWriter<byte[]> in;
         private final byte[] row;
         private final MemorySegment memory;
         private final int dimension;
 
-        Field(FlatFieldVectorsWriter<byte[]> in, int dimension) {
+        FieldWriter(FlatFieldVectorsWriter<byte[]> in, int dimension) {
             this.in = in;
             this.dimension = dimension;
             row = new byte[Short.BYTES * dimension];
@@ -77,10 +77,10 @@ final class HalfFlatWriter extends FlatVectorsWriter {
 
         @Override
         public List<float[]> getVectors() {
-            return in.getVectors().stream().map(this::widened).toList();
+            return in.getVectors().stream().map(this::toFloats).toList();
         }
 
-        private float[] widened(byte[] halves) {
+        private float[] toFloats(byte[] halves) {
             var vector = new float[dimension];
             StoredElements.read(ElementType.FLOAT16, MemorySegment.ofArray(halves), 0, vector, dimension);
             return vector;

@@ -11,7 +11,7 @@ import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.Nullable;
 
 /** Float16 vectors that are converted to float32 on access. Like Lucene's implementations, this class is not thread-safe. Use {@link #copy} for another thread. */
-final class HalfVectorValues extends FloatVectorValues implements MappedVectors.Halves {
+final class HalfVectorValues extends FloatVectorValues implements MappedVectors.Float16Storage {
 
     private final ByteVectorValues bytes;
     private final @Nullable MemorySegment memory;

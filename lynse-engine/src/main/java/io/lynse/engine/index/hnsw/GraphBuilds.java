@@ -10,14 +10,14 @@ import org.apache.lucene.util.IORunnable;
 public final class GraphBuilds {
 
     /** A graph build may use half of the heap. Requests use up to a quarter (see docs/limits.md). */
-    private static final int HEAP_SHARE = 2;
+    private static final int HEAP_DIVISOR = 2;
 
-    private static final long TURN_CHECK_MILLIS = 50;
+    private static final long CANCEL_CHECK_MILLIS = 50;
 
     private final long heapMax;
-    private final Semaphore turn = new Semaphore(1, true);
+    private final Semaphore buildPermit = new Semaphore(1, true);
 
-    private final GraphTally tally = new GraphTally();
+    private final GraphBuildCounter nodeCounter = new GraphBuildCounter();
 
     /** @param heapMax the heap in bytes that one graph build may use */
     public GraphBuilds(long heapMax) {
@@ -26,7 +26,7 @@ public final class GraphBuilds {
 
     /** Returns an instance that allows a build to use half of the JVM's maximum heap. */
     public static GraphBuilds ofThisProcess() {
-        return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+        return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     }
 
     /** Returns the heap in bytes that one graph build may use. */
@@ -35,47 +35,47 @@ public final class GraphBuilds {
     }
 
     /** Returns the totals for all collections, including dropped ones. */
-    public GraphTally.Counts counts() {
-        return tally.counts();
+    public GraphBuildCounter.Counts counts() {
+        return nodeCounter.counts();
     }
 
     /**
      * Waits until no other build is running, then runs this one.
      *
-     * @param collection the collection's counter, which is updated in addition to the node's
-     * @param givenUp throws if the build has been cancelled
+     * @param collectionCounter the collection's counter, which is updated in addition to the node's
+     * @param checkAborted throws if the build has been cancelled
      */
-    void build(GraphTally collection, GraphSpec spec, int rows, GraphTally.Progress progress, IORunnable givenUp, IORunnable build) throws IOException {
+    void build(GraphBuildCounter collectionCounter, GraphSpec spec, int rows, GraphBuildCounter.Progress progress, IORunnable checkAborted, IORunnable build) throws IOException {
         // The merge is larger than planned. Abort it instead of failing it, because a failed merge closes the IndexWriter.
-        if (GraphHeap.bytes(rows, spec.m()) > heapMax) throw new MergePolicy.MergeAbortedException("a graph of " + rows + " rows would not fit in the heap");
-        await(givenUp);
-        long begin = System.nanoTime();
-        tally.begin(rows, progress);
-        collection.begin(rows, progress);
+        if (GraphHeapEstimate.bytes(rows, spec.m()) > heapMax) throw new MergePolicy.MergeAbortedException("a graph of " + rows + " rows would not fit in the heap");
+        acquirePermit(checkAborted);
+        long startNanos = System.nanoTime();
+        nodeCounter.begin(rows, progress);
+        collectionCounter.begin(rows, progress);
         boolean done = false;
         try {
             build.run();
             done = true;
         } finally {
-            long nanos = System.nanoTime() - begin;
-            collection.end(done, nanos);
-            tally.end(done, nanos);
-            turn.release();
+            long nanos = System.nanoTime() - startNanos;
+            collectionCounter.end(done, nanos);
+            nodeCounter.end(done, nanos);
+            buildPermit.release();
         }
     }
 
     /** Records a failed graph merge. */
-    void failed(GraphTally collection) {
-        tally.failed();
-        collection.failed();
+    void recordFailure(GraphBuildCounter collectionCounter) {
+        nodeCounter.failed();
+        collectionCounter.failed();
     }
 
-    private void await(IORunnable givenUp) throws IOException {
+    private void acquirePermit(IORunnable checkAborted) throws IOException {
         try {
             do {
-                givenUp.run();
-            } while (!turn.tryAcquire(TURN_CHECK_MILLIS, TimeUnit.MILLISECONDS));
-        } catch (InterruptedException stopped) {
+                checkAborted.run();
+            } while (!buildPermit.tryAcquire(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new MergePolicy.MergeAbortedException("interrupted while waiting for another graph build");
         }

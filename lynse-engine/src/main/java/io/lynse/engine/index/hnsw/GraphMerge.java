@@ -30,7 +30,7 @@ final class GraphMerge extends MergePolicy.OneMerge {
      *
      * @return true on the first call
      */
-    boolean fail() {
+    boolean markFailed() {
         boolean first = !failed;
         failed = true;
         return first;
@@ -39,7 +39,7 @@ final class GraphMerge extends MergePolicy.OneMerge {
     @Override
     public void setMergeInfo(SegmentCommitInfo info) {
         super.setMergeInfo(info);
-        if (info != null) spec.describe(info.info); // Lucene sets the info to null when the merge ends.
+        if (info != null) spec.writeTo(info.info); // Lucene sets the info to null when the merge ends.
     }
 
     @Override

@@ -37,38 +37,38 @@ public final class GraphMerges {
     private static final int THREADS_MAX = 2;
 
     /** The backoff after a merge fails to write. */
-    public static final Duration PAUSE = Duration.ofMinutes(1);
+    public static final Duration FAILURE_BACKOFF = Duration.ofMinutes(1);
 
     /** Receives merge events. It is called on the merge thread and must not block. */
-    public interface Owner {
+    public interface Listener {
 
         /** Called when a merge ends, whatever its outcome. */
-        void ended();
+        void onMergeEnded();
 
-        /** Called when a merge fails to write, in addition to {@link #ended}. The listener should trigger merge selection again after {@link #PAUSE}. */
-        void failed();
+        /** Called when a merge fails to write, in addition to {@link #onMergeEnded}. The listener should trigger merge selection again after {@link #FAILURE_BACKOFF}. */
+        void onWriteFailure();
     }
 
     private record Failure(IndexState.Problem problem, long atNanos) {}
 
     private final GraphBuilds builds;
-    private final GraphTally tally;
-    private final Owner owner;
+    private final GraphBuildCounter buildCounter;
+    private final Listener listener;
     private final LongSupplier clock;
     private final Policy policy = new Policy();
-    private volatile @Nullable GraphSpec wanted;
+    private volatile @Nullable GraphSpec requested;
     private volatile @Nullable Failure failure;
     private volatile @Nullable GraphMerge proposed;
 
-    /** @param tally counts the graph builds of this collection */
-    public GraphMerges(GraphBuilds builds, GraphTally tally, Owner owner) {
-        this(builds, tally, owner, System::nanoTime);
+    /** @param buildCounter counts the graph builds of this collection */
+    public GraphMerges(GraphBuilds builds, GraphBuildCounter buildCounter, Listener listener) {
+        this(builds, buildCounter, listener, System::nanoTime);
     }
 
-    GraphMerges(GraphBuilds builds, GraphTally tally, Owner owner, LongSupplier clock) {
+    GraphMerges(GraphBuilds builds, GraphBuildCounter buildCounter, Listener listener, LongSupplier clock) {
         this.builds = builds;
-        this.tally = tally;
-        this.owner = owner;
+        this.buildCounter = buildCounter;
+        this.listener = listener;
         this.clock = clock;
     }
 
@@ -82,21 +82,21 @@ public final class GraphMerges {
     }
 
     /** Sets the graph that later merges build, or none if null. Aborts a running build of a different graph. */
-    public void want(@Nullable GraphSpec spec) {
+    public void request(@Nullable GraphSpec spec) {
         failure = null;
-        wanted = spec;
+        requested = spec;
         GraphMerge running = proposed;
         if (running != null && !running.spec().equals(spec)) running.setAborted();
     }
 
     /** Returns the build counts since the collection was opened. */
-    public GraphTally.Counts counts() {
-        return tally.counts();
+    public GraphBuildCounter.Counts counts() {
+        return buildCounter.counts();
     }
 
     /** Returns the state of the requested index for the reader's segments. */
     public IndexState state(DirectoryReader reader) {
-        GraphSpec spec = wanted;
+        GraphSpec spec = requested;
         if (spec == null) return IndexState.NONE;
         var segments = new ArrayList<GraphPlan.Segment>();
         for (LeafReaderContext leaf : reader.leaves()) {
@@ -110,17 +110,17 @@ public final class GraphMerges {
         IndexState.Problem problem = failed == null ? null : failed.problem;
         GraphPlan plan = GraphPlan.of(segments, spec.m(), builds.heapMax());
         if (problem == null && plan instanceof GraphPlan.TooLarge large) problem = tooLarge(large);
-        IndexState.Phase phase = linked > 0 || plan instanceof GraphPlan.Settled
+        IndexState.Phase phase = linked > 0 || plan instanceof GraphPlan.UpToDate
                 ? IndexState.Phase.READY
                 : problem != null ? IndexState.Phase.FAILED : IndexState.Phase.BUILDING;
         return new IndexState(phase, rows, linked, problem);
     }
 
     /** Returns whether merges are backing off. The failure is cleared when the backoff ends, so that the next merge tests the disk again. */
-    private boolean isPaused() {
+    private boolean isBackingOff() {
         Failure failed = failure;
         if (failed == null) return false;
-        if (clock.getAsLong() - failed.atNanos < PAUSE.toNanos()) return true;
+        if (clock.getAsLong() - failed.atNanos < FAILURE_BACKOFF.toNanos()) return true;
         failure = null;
         return false;
     }
@@ -148,26 +148,26 @@ public final class GraphMerges {
 
         @Override
         public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
-            if (isPaused()) return null;
-            GraphSpec spec = wanted;
+            if (isBackingOff()) return null;
+            GraphSpec spec = requested;
             if (spec == null) return super.findMerges(trigger, infos, context);
             Set<SegmentCommitInfo> merging = context.getMergingSegments();
             GraphMerge last = proposed;
             boolean building = last != null && !last.finished() && last.segments.stream().anyMatch(merging::contains);
-            if (building) return flat(trigger, infos, context, spec);
+            if (building) return flatMerge(trigger, infos, context, spec);
             var segments = new ArrayList<GraphPlan.Segment>();
             for (SegmentCommitInfo info : infos) {
                 int live = info.info.maxDoc() - context.numDeletedDocs(info);
                 segments.add(segment(info, live, spec, merging.contains(info)));
             }
             return switch (GraphPlan.of(segments, spec.m(), builds.heapMax())) {
-                case GraphPlan.Merge(List<String> names, _) -> graph(infos, names, spec);
+                case GraphPlan.Merge(List<String> names, _) -> graphMerge(infos, names, spec);
                 case GraphPlan.Wait() -> null;
-                case GraphPlan.Settled(), GraphPlan.TooLarge _ -> flat(trigger, infos, context, spec);
+                case GraphPlan.UpToDate(), GraphPlan.TooLarge _ -> flatMerge(trigger, infos, context, spec);
             };
         }
 
-        private MergeSpecification graph(SegmentInfos infos, List<String> names, GraphSpec spec) {
+        private MergeSpecification graphMerge(SegmentInfos infos, List<String> names, GraphSpec spec) {
             var merge = new GraphMerge(infos.asList().stream().filter(info -> names.contains(info.info.name)).toList(), spec);
             proposed = merge;
             var specification = new MergeSpecification();
@@ -176,7 +176,7 @@ public final class GraphMerges {
         }
 
         /** Selects a tiered merge among the flat segments. Only one runs at a time, so that merges never queue behind a build and stall flushes. */
-        private @Nullable MergeSpecification flat(MergeTrigger trigger, SegmentInfos infos, MergeContext context, GraphSpec spec)
+        private @Nullable MergeSpecification flatMerge(MergeTrigger trigger, SegmentInfos infos, MergeContext context, GraphSpec spec)
                 throws IOException {
             var rest = new SegmentInfos(infos.getIndexCreatedVersionMajor());
             for (SegmentCommitInfo info : infos) {
@@ -206,25 +206,25 @@ public final class GraphMerges {
                 super.doMerge(source, merge);
                 done = true; // Also reached if the merge was aborted.
             } finally {
-                if (!done) count(merge);
-                owner.ended();
+                if (!done) countFailure(merge);
+                listener.onMergeEnded();
             }
         }
 
-        private void count(MergePolicy.OneMerge failed) {
-            if (failed instanceof GraphMerge graph && graph.fail()) builds.failed(tally);
+        private void countFailure(MergePolicy.OneMerge failed) {
+            if (failed instanceof GraphMerge graph && graph.markFailed()) builds.recordFailure(buildCounter);
         }
 
         @Override
         public Directory wrapForMerge(MergePolicy.OneMerge merge, Directory directory) {
-            return new MergeDirectory(super.wrapForMerge(merge, directory), failed -> giveUp(merge, failed));
+            return new MergeDirectory(super.wrapForMerge(merge, directory), failed -> abortMerge(merge, failed));
         }
 
-        private MergePolicy.MergeAbortedException giveUp(MergePolicy.OneMerge merge, IOException failed) {
+        private MergePolicy.MergeAbortedException abortMerge(MergePolicy.OneMerge merge, IOException failed) {
             if (failure == null) log.atWarn().addKeyValue("rows", merge.totalNumDocs()).setCause(failed).log("merge aborted after a write error");
             failure = new Failure(new IndexState.Problem(IndexState.Cause.DISK, "cannot write the merged segment: " + failed.getMessage()), clock.getAsLong());
-            count(merge);
-            owner.failed();
+            countFailure(merge);
+            listener.onWriteFailure();
             return new MergePolicy.MergeAbortedException("cannot write the merged segment: " + failed.getMessage());
         }
 

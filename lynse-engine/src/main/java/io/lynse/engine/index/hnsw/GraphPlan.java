@@ -10,13 +10,13 @@ sealed interface GraphPlan {
     /** The minimum number of rows for a graph. Scanning fewer rows is as fast as a graph search. */
     int GRAPH_ROWS_MIN = 2_048;
 
-    /** The tail is merged when it reaches this many rows or 1/{@link #TAIL_SHARE} of the graph's rows, whichever is larger. */
+    /** The tail is merged when it reaches this many rows or 1/{@link #TAIL_DIVISOR} of the graph's rows, whichever is larger. */
     int TAIL_ROWS_MIN = 2_048;
 
-    int TAIL_SHARE = 32;
+    int TAIL_DIVISOR = 32;
 
     /** A graph segment is rewritten when more than one in this many rows is deleted. Lucene repairs and reuses the links if at most 40% are deleted. */
-    int GONE_SHARE = 5;
+    int DELETED_DIVISOR = 5;
 
     /**
      * @param rows the number of rows, including deleted ones
@@ -27,7 +27,7 @@ sealed interface GraphPlan {
     record Segment(String name, int rows, int live, boolean graph, boolean merging) {}
 
     /** No merge is needed. */
-    record Settled() implements GraphPlan {}
+    record UpToDate() implements GraphPlan {}
 
     /** Merge these segments, in this order, into one segment with a graph. */
     record Merge(List<String> segments, int rows) implements GraphPlan {
@@ -47,27 +47,27 @@ sealed interface GraphPlan {
         long tailRows = live(tail);
         // Prefer the largest graph, because searching one graph takes about as long as searching each of two halves.
         List<Segment> graphs = segments.stream().filter(Segment::graph).sorted(Comparator.comparingInt(Segment::live).reversed()).toList();
-        if (graphs.isEmpty()) return tailRows < GRAPH_ROWS_MIN ? new Settled() : merge(tail, tailRows, m, heapMax);
+        if (graphs.isEmpty()) return tailRows < GRAPH_ROWS_MIN ? new UpToDate() : merge(tail, tailRows, m, heapMax);
         Segment largest = graphs.getFirst();
-        boolean worn = largest.rows - largest.live > largest.rows / GONE_SHARE;
-        if (!worn && tailRows < Math.max(TAIL_ROWS_MIN, largest.live / TAIL_SHARE)) return new Settled();
+        boolean tooManyDeleted = largest.rows - largest.live > largest.rows / DELETED_DIVISOR;
+        if (!tooManyDeleted && tailRows < Math.max(TAIL_ROWS_MIN, largest.live / TAIL_DIVISOR)) return new UpToDate();
         for (Segment graph : graphs) {
             if (!fits(graph.live + tailRows, m, heapMax)) continue;
             var all = new ArrayList<>(List.of(graph));
             all.addAll(tail);
             return merge(all, graph.live + tailRows, m, heapMax);
         }
-        return tailRows < GRAPH_ROWS_MIN ? new Settled() : merge(tail, tailRows, m, heapMax);
+        return tailRows < GRAPH_ROWS_MIN ? new UpToDate() : merge(tail, tailRows, m, heapMax);
     }
 
     private static GraphPlan merge(List<Segment> segments, long rows, int m, long heapMax) {
-        if (!fits(rows, m, heapMax)) return new TooLarge(rows, GraphHeap.bytes(rows, m));
+        if (!fits(rows, m, heapMax)) return new TooLarge(rows, GraphHeapEstimate.bytes(rows, m));
         if (segments.stream().anyMatch(Segment::merging)) return new Wait();
         return new Merge(segments.stream().map(Segment::name).toList(), (int) rows);
     }
 
     private static boolean fits(long rows, int m, long heapMax) {
-        return rows <= Integer.MAX_VALUE && GraphHeap.bytes(rows, m) <= heapMax;
+        return rows <= Integer.MAX_VALUE && GraphHeapEstimate.bytes(rows, m) <= heapMax;
     }
 
     private static long live(List<Segment> segments) {

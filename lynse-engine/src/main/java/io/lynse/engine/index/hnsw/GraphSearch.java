@@ -23,23 +23,23 @@ public final class GraphSearch {
     private static final int VISITS_PER_CANDIDATE = 16;
 
     /** If fewer than one in this many rows is live, the search would mostly traverse rejected nodes. */
-    private static final int LIVE_SHARE = 16;
+    private static final int LIVE_DIVISOR = 16;
 
     /**
      * A filter that selects mostly duplicates accepts few nodes, and the search would visit the whole graph to fill its
      * beam. The search gives way to a scan after this multiple of the usual number of visits.
      */
-    private static final int VISIT_LIMIT_FACTOR = 4 * LIVE_SHARE;
+    private static final int VISIT_LIMIT_FACTOR = 4 * LIVE_DIVISOR;
 
     private GraphSearch() {}
 
     /** Returns the approximate number of nodes that an unfiltered search visits. */
-    public static long visits(int beam) {
+    public static long expectedVisits(int beam) {
         return (long) beam * VISITS_PER_CANDIDATE;
     }
 
     /** Returns whether the segment has a graph for this metric. */
-    public static boolean serves(LeafReader reader, Metric metric) {
+    public static boolean hasGraph(LeafReader reader, Metric metric) {
         return reader instanceof SegmentReader segment && metric == GraphSpec.metricOf(segment.getSegmentInfo().info);
     }
 
@@ -56,12 +56,12 @@ public final class GraphSearch {
      */
     public static int @Nullable [] candidates(LeafReader reader, float[] query, int beam, int k, @Nullable Bits live, int liveCount)
             throws IOException {
-        if (liveCount <= visits(beam) || liveCount < reader.maxDoc() / LIVE_SHARE) return null;
+        if (liveCount <= expectedVisits(beam) || liveCount < reader.maxDoc() / LIVE_DIVISOR) return null;
         Duplicates duplicates = duplicates(reader);
-        long visitLimit = duplicates.isEmpty() ? Integer.MAX_VALUE : visits(beam) * VISIT_LIMIT_FACTOR;
+        long visitLimit = duplicates.isEmpty() ? Integer.MAX_VALUE : expectedVisits(beam) * VISIT_LIMIT_FACTOR;
         var collector = new TopKnnCollector(beam, (int) Math.min(visitLimit, Integer.MAX_VALUE));
         Bits accepted = duplicates.isEmpty() ? live : new LiveGroups(duplicates, live, reader.maxDoc());
-        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, new Live(accepted, liveCount));
+        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, new LiveDocs(accepted, liveCount));
         if (collector.earlyTerminated()) return null;
         ScoreDoc[] found = collector.topDocs().scoreDocs;
         // If all scores are equal, as for a zero query, the candidates are arbitrary. A scan orders the ties by id.
@@ -86,10 +86,10 @@ public final class GraphSearch {
         return Objects.requireNonNull(GraphReader.of(((CodecReader) reader).getVectorReader())).duplicates();
     }
 
-    private static boolean hasLiveRows(int[] documents, Duplicates duplicates, @Nullable Bits live, int wanted) {
-        if (documents.length >= wanted) return true;
+    private static boolean hasLiveRows(int[] documents, Duplicates duplicates, @Nullable Bits live, int required) {
+        if (documents.length >= required) return true;
         IntStream rows = IntStream.concat(Arrays.stream(documents), Arrays.stream(documents).flatMap(duplicates::of));
-        return rows.filter(row -> live == null || live.get(row)).limit(wanted).count() == wanted;
+        return rows.filter(row -> live == null || live.get(row)).limit(required).count() == required;
     }
 
     /** Accepts the linked rows whose group has a live row. */
@@ -103,12 +103,12 @@ public final class GraphSearch {
         }
     }
 
-    private static final class Live extends AcceptDocs {
+    private static final class LiveDocs extends AcceptDocs {
 
         private final @Nullable Bits live;
         private final int count;
 
-        Live(@Nullable Bits live, int count) {
+        LiveDocs(@Nullable Bits live, int count) {
             this.live = live;
             this.count = count;
         }

@@ -18,9 +18,9 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
 
     public static final int EF_CONSTRUCTION_MAX = 3_200;
 
-    private static final String METRIC = "lynse.hnsw.metric";
-    private static final String LINKS = "lynse.hnsw.m";
-    private static final String CANDIDATES = "lynse.hnsw.ef_construction";
+    private static final String METRIC_ATTRIBUTE = "lynse.hnsw.metric";
+    private static final String M_ATTRIBUTE = "lynse.hnsw.m";
+    private static final String EF_CONSTRUCTION_ATTRIBUTE = "lynse.hnsw.ef_construction";
 
     public GraphSpec {
         if (metric != Metric.IP && metric != Metric.L2 && metric != Metric.COSINE) throw new IllegalArgumentException("HNSW does not support the metric " + metric);
@@ -31,25 +31,25 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
     }
 
     /** Stores this specification in the attributes of a segment that has or is building the graph. */
-    void describe(SegmentInfo segment) {
-        segment.putAttribute(METRIC, metric.name());
-        segment.putAttribute(LINKS, Integer.toString(m));
-        segment.putAttribute(CANDIDATES, Integer.toString(efConstruction));
+    void writeTo(SegmentInfo segment) {
+        segment.putAttribute(METRIC_ATTRIBUTE, metric.name());
+        segment.putAttribute(M_ATTRIBUTE, Integer.toString(m));
+        segment.putAttribute(EF_CONSTRUCTION_ATTRIBUTE, Integer.toString(efConstruction));
     }
 
     /** Returns the specification stored in a segment, or null if it has no graph. */
     static @Nullable GraphSpec of(SegmentInfo segment) {
         Metric metric = metricOf(segment);
-        return metric == null ? null : new GraphSpec(metric, number(segment, LINKS), number(segment, CANDIDATES));
+        return metric == null ? null : new GraphSpec(metric, intAttribute(segment, M_ATTRIBUTE), intAttribute(segment, EF_CONSTRUCTION_ATTRIBUTE));
     }
 
     /** Returns the metric of the segment's graph, or null if it has no graph. */
     static @Nullable Metric metricOf(SegmentInfo segment) {
-        String name = segment.getAttribute(METRIC);
+        String name = segment.getAttribute(METRIC_ATTRIBUTE);
         return name == null ? null : Metric.valueOf(name);
     }
 
-    private static int number(SegmentInfo segment, String attribute) {
+    private static int intAttribute(SegmentInfo segment, String attribute) {
         String value = segment.getAttribute(attribute);
         if (value == null) throw new IllegalArgumentException("segment " + segment.name + " has no attribute " + attribute);
         return Integer.parseInt(value);

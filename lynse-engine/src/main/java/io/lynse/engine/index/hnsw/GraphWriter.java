@@ -26,18 +26,18 @@ final class GraphWriter extends KnnVectorsWriter {
     private final SegmentWriteState state;
     private final GraphSpec spec;
     private final GraphBuilds builds;
-    private final GraphTally tally;
-    private final GraphTally.Progress progress = new GraphTally.Progress();
+    private final GraphBuildCounter buildCounter;
+    private final GraphBuildCounter.Progress progress = new GraphBuildCounter.Progress();
     private final FlatVectorsFormat flat;
     private final FlatVectorsWriter writer;
     private boolean writerClosed;
 
-    GraphWriter(SegmentWriteState state, ElementType elements, GraphSpec spec, GraphBuilds builds, GraphTally tally) throws IOException {
+    GraphWriter(SegmentWriteState state, ElementType elements, GraphSpec spec, GraphBuilds builds, GraphBuildCounter buildCounter) throws IOException {
         this.state = state;
         this.spec = spec;
         this.builds = builds;
-        this.tally = tally;
-        flat = VectorsFormat.flat(elements, spec.metric(), progress::at);
+        this.buildCounter = buildCounter;
+        flat = VectorsFormat.flat(elements, spec.metric(), progress::advanceTo);
         writer = flat.fieldsWriter(state);
     }
 
@@ -45,7 +45,7 @@ final class GraphWriter extends KnnVectorsWriter {
     public IORunnable mergeOneField(FieldInfo field, MergeState merge) throws IOException {
         writer.mergeOneFlatVectorField(field, merge);
         int rows = merge.segmentInfo.maxDoc();
-        return () -> builds.build(tally, spec, rows, progress, merge::checkAborted, () -> writeGraph(field, merge));
+        return () -> builds.build(buildCounter, spec, rows, progress, merge::checkAborted, () -> writeGraph(field, merge));
     }
 
     private void writeGraph(FieldInfo field, MergeState merge) throws IOException {

@@ -11,10 +11,10 @@ public final class HalfVectorsFormat extends VectorsFormat {
 
     /** Creates a read-only instance. Called by Lucene's service loader. */
     public HalfVectorsFormat() {
-        this(null, new GraphTally());
+        this(null, new GraphBuildCounter());
     }
 
-    HalfVectorsFormat(@Nullable GraphBuilds builds, GraphTally tally) {
-        super(NAME, ElementType.FLOAT16, builds, tally);
+    HalfVectorsFormat(@Nullable GraphBuilds builds, GraphBuildCounter buildCounter) {
+        super(NAME, ElementType.FLOAT16, builds, buildCounter);
     }
 }

@@ -19,11 +19,11 @@ public record HnswIndex(GraphSpec graph, int beam) {
     static final int BEAM = 64;
 
     /** Returns the index for a mode, or null if there is no mode or the engine serves it with exact search. */
-    public static @Nullable HnswIndex of(@Nullable IndexMode mode, IndexParameters given) {
-        if (mode == null || !mode.walksGraph()) return null;
-        int m = given.whole(IndexParameter.M, M);
-        int efConstruction = given.whole(IndexParameter.EF_CONSTRUCTION, EF_CONSTRUCTION);
+    public static @Nullable HnswIndex of(@Nullable IndexMode mode, IndexParameters parameters) {
+        if (mode == null || !mode.usesGraph()) return null;
+        int m = parameters.intValue(IndexParameter.M, M);
+        int efConstruction = parameters.intValue(IndexParameter.EF_CONSTRUCTION, EF_CONSTRUCTION);
         // MAX_LEVEL is ignored, because Lucene does not limit the number of levels.
-        return new HnswIndex(new GraphSpec(mode.metric(), m, efConstruction), given.whole(IndexParameter.EF_SEARCH, BEAM));
+        return new HnswIndex(new GraphSpec(mode.metric(), m, efConstruction), parameters.intValue(IndexParameter.EF_SEARCH, BEAM));
     }
 }

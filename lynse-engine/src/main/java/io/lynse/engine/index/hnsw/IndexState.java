@@ -46,11 +46,11 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
 
     /** Returns a human-readable summary. */
     public String text() {
-        String what = switch (phase) {
+        String summary = switch (phase) {
             case NONE, FAILED -> "exact";
             case BUILDING -> "building, scanning " + rows + " rows until the graph is ready";
             case READY -> "ready, " + linked + " of " + rows + " rows in the graph";
         };
-        return problem == null ? what : what + ": " + problem.text;
+        return problem == null ? summary : summary + ": " + problem.text;
     }
 }

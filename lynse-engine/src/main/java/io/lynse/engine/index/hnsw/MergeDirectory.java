@@ -12,20 +12,20 @@ import org.apache.lucene.store.IndexOutput;
 /** Converts write errors during a merge into a merge abort. A failed merge permanently closes Lucene's writer, but an aborted merge only discards its files. Running out of disk space during a merge loses no data, because the rows are still in the source segments. */
 final class MergeDirectory extends FilterDirectory {
 
-    private final Function<IOException, MergeAbortedException> givenUp;
+    private final Function<IOException, MergeAbortedException> onWriteError;
 
-    /** @param givenUp receives the write error and returns the exception that aborts the merge */
-    MergeDirectory(Directory in, Function<IOException, MergeAbortedException> givenUp) {
+    /** @param onWriteError receives the write error and returns the exception that aborts the merge */
+    MergeDirectory(Directory in, Function<IOException, MergeAbortedException> onWriteError) {
         super(in);
-        this.givenUp = givenUp;
+        this.onWriteError = onWriteError;
     }
 
     @Override
     public IndexOutput createOutput(String name, IOContext context) throws IOException {
         try {
             return new Output(name, in.createOutput(name, context));
-        } catch (IOException failed) {
-            throw because(failed);
+        } catch (IOException error) {
+            throw toAbort(error);
         }
     }
 
@@ -34,13 +34,13 @@ final class MergeDirectory extends FilterDirectory {
         try {
             IndexOutput output = in.createTempOutput(prefix, suffix, context);
             return new Output(output.getName(), output);
-        } catch (IOException failed) {
-            throw because(failed);
+        } catch (IOException error) {
+            throw toAbort(error);
         }
     }
 
-    private MergeAbortedException because(IOException failed) {
-        return failed instanceof MergeAbortedException already ? already : givenUp.apply(failed);
+    private MergeAbortedException toAbort(IOException error) {
+        return error instanceof MergeAbortedException already ? already : onWriteError.apply(error);
     }
 
     private final class Output extends FilterIndexOutput {
@@ -53,8 +53,8 @@ final class MergeDirectory extends FilterDirectory {
         public void writeByte(byte value) throws IOException {
             try {
                 out.writeByte(value);
-            } catch (IOException failed) {
-                throw because(failed);
+            } catch (IOException error) {
+                throw toAbort(error);
             }
         }
 
@@ -62,8 +62,8 @@ final class MergeDirectory extends FilterDirectory {
         public void writeBytes(byte[] bytes, int offset, int length) throws IOException {
             try {
                 out.writeBytes(bytes, offset, length);
-            } catch (IOException failed) {
-                throw because(failed);
+            } catch (IOException error) {
+                throw toAbort(error);
             }
         }
 
@@ -71,8 +71,8 @@ final class MergeDirectory extends FilterDirectory {
         public void writeShort(short value) throws IOException {
             try {
                 out.writeShort(value);
-            } catch (IOException failed) {
-                throw because(failed);
+            } catch (IOException error) {
+                throw toAbort(error);
             }
         }
 
@@ -80,8 +80,8 @@ final class MergeDirectory extends FilterDirectory {
         public void writeInt(int value) throws IOException {
             try {
                 out.writeInt(value);
-            } catch (IOException failed) {
-                throw because(failed);
+            } catch (IOException error) {
+                throw toAbort(error);
             }
         }
 
@@ -89,8 +89,8 @@ final class MergeDirectory extends FilterDirectory {
         public void writeLong(long value) throws IOException {
             try {
                 out.writeLong(value);
-            } catch (IOException failed) {
-                throw because(failed);
+            } catch (IOException error) {
+                throw toAbort(error);
             }
         }
 
@@ -98,8 +98,8 @@ final class MergeDirectory extends FilterDirectory {
         public void close() throws IOException {
             try {
                 super.close();
-            } catch (IOException failed) {
-                throw because(failed);
+            } catch (IOException error) {
+                throw toAbort(error);
             }
         }
     }

@@ -22,7 +22,7 @@ final class MetricScorer implements FlatVectorsScorer {
     private static final FlatVectorsScorer LUCENE = FlatVectorScorerUtil.getLucene99FlatVectorsScorer();
 
     private final VectorSimilarityFunction function;
-    private final float unrelated;
+    private final float fallbackScore;
     private final IntConsumer progress;
 
     MetricScorer(Metric metric) {
@@ -39,7 +39,7 @@ final class MetricScorer implements FlatVectorsScorer {
             case COSINE -> VectorSimilarityFunction.COSINE;
             default -> throw new IllegalArgumentException("HNSW does not support the metric " + metric);
         };
-        unrelated = metric == Metric.COSINE ? 0.5f : 0;
+        fallbackScore = metric == Metric.COSINE ? 0.5f : 0;
     }
 
     @Override
@@ -84,7 +84,7 @@ final class MetricScorer implements FlatVectorsScorer {
         @Override
         public float score(int ordinal) throws IOException {
             float score = in.score(ordinal);
-            return Float.isNaN(score) ? unrelated : score;
+            return Float.isNaN(score) ? fallbackScore : score;
         }
 
         @Override
@@ -92,7 +92,7 @@ final class MetricScorer implements FlatVectorsScorer {
             in.bulkScore(ordinals, scores, count);
             float best = Float.NEGATIVE_INFINITY;
             for (int i = 0; i < count; i++) {
-                if (Float.isNaN(scores[i])) scores[i] = unrelated;
+                if (Float.isNaN(scores[i])) scores[i] = fallbackScore;
                 best = Math.max(best, scores[i]);
             }
             return best;

@@ -30,30 +30,30 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
 
     private final ElementType elements;
     private final @Nullable GraphBuilds builds;
-    private final GraphTally tally;
+    private final GraphBuildCounter buildCounter;
 
     /** Creates a read-only instance. Called by Lucene's service loader. */
     public VectorsFormat() {
-        this(NAME, ElementType.FLOAT32, null, new GraphTally());
+        this(NAME, ElementType.FLOAT32, null, new GraphBuildCounter());
     }
 
-    VectorsFormat(String name, ElementType elements, @Nullable GraphBuilds builds, GraphTally tally) {
+    VectorsFormat(String name, ElementType elements, @Nullable GraphBuilds builds, GraphBuildCounter buildCounter) {
         super(name);
         this.elements = elements;
         this.builds = builds;
-        this.tally = tally;
+        this.buildCounter = buildCounter;
     }
 
     /**
      * Creates an instance that can write segments.
      *
      * @param builds serializes graph builds across the node's collections
-     * @param tally counts the builds of this collection
+     * @param buildCounter counts the builds of this collection
      */
-    public static VectorsFormat writing(ElementType elements, GraphBuilds builds, GraphTally tally) {
+    public static VectorsFormat forWriting(ElementType elements, GraphBuilds builds, GraphBuildCounter buildCounter) {
         return switch (elements) {
-            case FLOAT32 -> new VectorsFormat(NAME, elements, builds, tally);
-            case FLOAT16 -> new HalfVectorsFormat(builds, tally);
+            case FLOAT32 -> new VectorsFormat(NAME, elements, builds, buildCounter);
+            case FLOAT16 -> new HalfVectorsFormat(builds, buildCounter);
         };
     }
 
@@ -62,7 +62,7 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
         GraphSpec spec = GraphSpec.of(state.segmentInfo);
         if (spec == null) return withoutGraph().fieldsWriter(state);
         if (builds == null) throw new IllegalStateException("this format instance is read-only");
-        return new GraphWriter(state, elements, spec, builds, tally);
+        return new GraphWriter(state, elements, spec, builds, buildCounter);
     }
 
     @Override

@@ -8,32 +8,32 @@ final class BestRows {
 
     private final int k;
     private final TieOrder ties;
-    private float[] badness;
+    private float[] keys;
     private int[] rows;
     private int size;
 
     BestRows(int k, TieOrder ties) {
         this.k = k;
         this.ties = ties;
-        this.badness = new float[Math.min(k, 64)];
+        this.keys = new float[Math.min(k, 64)];
         this.rows = new int[Math.min(k, 64)];
     }
 
     /** Returns the largest distance key that can still enter the result. */
     float limit() {
-        return size < k ? Float.POSITIVE_INFINITY : badness[0];
+        return size < k ? Float.POSITIVE_INFINITY : keys[0];
     }
 
-    void offer(float rowBadness, int row) {
+    void offer(float key, int row) {
         if (size < k) {
             if (size == rows.length) grow();
-            badness[size] = rowBadness;
+            keys[size] = key;
             rows[size] = row;
-            up(size++);
-        } else if (k > 0 && isWorse(badness[0], rows[0], rowBadness, row)) {
-            badness[0] = rowBadness;
+            siftUp(size++);
+        } else if (k > 0 && isWorse(keys[0], rows[0], key, row)) {
+            keys[0] = key;
             rows[0] = row;
-            down(size);
+            siftDown(size);
         }
     }
 
@@ -42,22 +42,22 @@ final class BestRows {
         int count = size;
         for (int end = count - 1; end > 0; end--) {
             swap(0, end);
-            down(end);
+            siftDown(end);
         }
         size = 0;
         var scores = new float[count];
-        for (int i = 0; i < count; i++) scores[i] = ExactScore.badness(metric, badness[i]);
+        for (int i = 0; i < count; i++) scores[i] = ExactScore.distanceKey(metric, keys[i]);
         return new SegmentHits(Arrays.copyOf(rows, count), scores);
     }
 
     private void grow() {
         int capacity = (int) Math.min(k, rows.length * 2L);
-        badness = Arrays.copyOf(badness, capacity);
+        keys = Arrays.copyOf(keys, capacity);
         rows = Arrays.copyOf(rows, capacity);
     }
 
-    private void up(int at) {
-        int child = at;
+    private void siftUp(int index) {
+        int child = index;
         while (child > 0) {
             int parent = (child - 1) >>> 1;
             if (!isWorse(child, parent)) return;
@@ -66,7 +66,7 @@ final class BestRows {
         }
     }
 
-    private void down(int end) {
+    private void siftDown(int end) {
         int parent = 0;
         while (true) {
             int child = 2 * parent + 1;
@@ -79,7 +79,7 @@ final class BestRows {
     }
 
     private boolean isWorse(int a, int b) {
-        return isWorse(badness[a], rows[a], badness[b], rows[b]);
+        return isWorse(keys[a], rows[a], keys[b], rows[b]);
     }
 
     private boolean isWorse(float a, int rowA, float b, int rowB) {
@@ -88,9 +88,9 @@ final class BestRows {
     }
 
     private void swap(int a, int b) {
-        float value = badness[a];
-        badness[a] = badness[b];
-        badness[b] = value;
+        float value = keys[a];
+        keys[a] = keys[b];
+        keys[b] = value;
         int row = rows[a];
         rows[a] = rows[b];
         rows[b] = row;

@@ -5,34 +5,34 @@ import java.util.Arrays;
 /** The rows that may still be among the best k, with lower and upper bounds on their distance keys. The k-th smallest upper bound is the pruning limit: a row whose lower bound exceeds it is excluded. Excluded rows are removed only when the arrays fill up, so the size stays close to the number of survivors. */
 final class Candidates {
 
-    private static final int FIRST_CAPACITY = 256;
+    private static final int INITIAL_CAPACITY = 256;
 
     private final int k;
-    private final double floor;
+    private final double maxKey;
 
     /** A max-heap of the k smallest upper bounds. */
     private double[] highs;
 
     private int highCount;
 
-    private int[] rows = new int[FIRST_CAPACITY];
-    private double[] low = new double[FIRST_CAPACITY];
-    private double[] high = new double[FIRST_CAPACITY];
+    private int[] rows = new int[INITIAL_CAPACITY];
+    private double[] low = new double[INITIAL_CAPACITY];
+    private double[] high = new double[INITIAL_CAPACITY];
     private int size;
 
     /**
      * @param k the number of results, at least 1
-     * @param floor the largest acceptable distance key
+     * @param maxKey the largest acceptable distance key
      */
-    Candidates(int k, double floor) {
+    Candidates(int k, double maxKey) {
         this.k = k;
-        this.floor = floor;
-        this.highs = new double[Math.min(k, FIRST_CAPACITY)];
+        this.maxKey = maxKey;
+        this.highs = new double[Math.min(k, INITIAL_CAPACITY)];
     }
 
     /** Returns the distance key above which no row can be among the best k. */
     double limit() {
-        return highCount < k ? floor : Math.min(floor, highs[0]);
+        return highCount < k ? maxKey : Math.min(maxKey, highs[0]);
     }
 
     int size() {
@@ -53,7 +53,7 @@ final class Candidates {
 
     /** Adds a row and returns whether the limit may have tightened. */
     boolean add(int row, double rowLow, double rowHigh) {
-        if (size == rows.length) makeRoom();
+        if (size == rows.length) pruneOrGrow();
         rows[size] = row;
         low[size] = rowLow;
         high[size] = rowHigh;
@@ -61,12 +61,12 @@ final class Candidates {
         if (highCount < k) {
             if (highCount == highs.length) highs = Arrays.copyOf(highs, (int) Math.min(k, highs.length * 2L));
             highs[highCount] = rowHigh;
-            up(highCount++);
+            siftUp(highCount++);
             return highCount == k;
         }
         if (rowHigh >= highs[0]) return false;
         highs[0] = rowHigh;
-        down();
+        siftDown();
         return true;
     }
 
@@ -75,7 +75,7 @@ final class Candidates {
         for (int i = 0; i < other.size; i++) add(other.rows[i], other.low[i], other.high[i]);
     }
 
-    private void makeRoom() {
+    private void pruneOrGrow() {
         float limit = Math.nextUp((float) limit());
         int kept = 0;
         for (int i = 0; i < size; i++) {
@@ -93,9 +93,9 @@ final class Candidates {
         high = Arrays.copyOf(high, capacity);
     }
 
-    private void up(int at) {
-        double value = highs[at];
-        int child = at;
+    private void siftUp(int index) {
+        double value = highs[index];
+        int child = index;
         while (child > 0) {
             int parent = (child - 1) >>> 1;
             if (highs[parent] >= value) break;
@@ -105,7 +105,7 @@ final class Candidates {
         highs[child] = value;
     }
 
-    private void down() {
+    private void siftDown() {
         double value = highs[0];
         int parent = 0;
         while (true) {

@@ -24,7 +24,7 @@ final class ExactScore {
         return even + odd;
     }
 
-    static float badness(Metric metric, float score) {
+    static float distanceKey(Metric metric, float score) {
         return metric.higherIsBetter() ? -score : score;
     }
 }

@@ -22,13 +22,13 @@ public final class FlatScanner {
     private static final int DIRECT_ROWS_MAX = 512;
 
     /** The first pass does not pay off if k is at least a quarter of the rows. */
-    private static final int DIRECT_SHARE = 4;
+    private static final int DIRECT_K_DIVISOR = 4;
 
     /** The work (quantized bytes times queries) that justifies another thread: about 0.3 ms. */
     private static final long BYTES_PER_WORKER = 8 << 20;
 
     /** Workers claim rows in chunks, so that a slow core does not delay the others. */
-    private static final int PIECES_PER_WORKER = 8;
+    private static final int CHUNKS_PER_WORKER = 8;
 
     private final Executor executor;
     private final int workersMax;
@@ -44,7 +44,7 @@ public final class FlatScanner {
     }
 
     /** Returns a scanner that uses only the calling thread. */
-    public static FlatScanner onOneThread() {
+    public static FlatScanner singleThreaded() {
         return new FlatScanner(Runnable::run, 1);
     }
 
@@ -72,8 +72,8 @@ public final class FlatScanner {
         }
         if (queries.isEmpty()) return List.of();
         if (options.k() == 0 || segment.rows() == 0) return queries.stream().map(query -> SegmentHits.NONE).toList();
-        boolean direct = segment.rows() <= DIRECT_ROWS_MAX || options.k() >= segment.rows() / DIRECT_SHARE && isUnbounded(options);
-        return direct ? eachRow(segment, queries, options) : twoPasses(segment, queries.toArray(float[][]::new), options);
+        boolean direct = segment.rows() <= DIRECT_ROWS_MAX || options.k() >= segment.rows() / DIRECT_K_DIVISOR && isUnbounded(options);
+        return direct ? searchDirectly(segment, queries, options) : searchInTwoPasses(segment, queries.toArray(float[][]::new), options);
     }
 
     /** Scores only the given rows, for use with selective filters. Applies the score floor, but not the row predicate. */
@@ -85,50 +85,50 @@ public final class FlatScanner {
     }
 
     private static boolean isUnbounded(ScanOptions options) {
-        return options.floor().badness(options.metric()) == Double.POSITIVE_INFINITY;
+        return options.floor().maxDistanceKey(options.metric()) == Double.POSITIVE_INFINITY;
     }
 
-    private List<SegmentHits> eachRow(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
+    private List<SegmentHits> searchDirectly(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
         int[] rows = IntStream.range(0, segment.rows()).filter(options.accept()::accepts).toArray();
         return queries.stream().map(query -> searchRows(segment, rows, query, options)).toList();
     }
 
-    private List<SegmentHits> twoPasses(SegmentVectors segment, float[][] queries, ScanOptions options) {
-        Int8Copy copy = segment.copy();
+    private List<SegmentHits> searchInTwoPasses(SegmentVectors segment, float[][] queries, ScanOptions options) {
+        QuantizedVectors quantized = segment.quantized();
         var codes = new QueryCodes[queries.length];
-        Arrays.setAll(codes, i -> QueryCodes.of(queries[i], copy, options.metric()));
-        List<GroupScan> scans = scan(copy, codes, queries, options);
+        Arrays.setAll(codes, i -> QueryCodes.of(queries[i], quantized, options.metric()));
+        List<GroupScan> scans = scan(quantized, codes, queries, options);
 
-        var answers = new SegmentHits[queries.length];
+        var results = new SegmentHits[queries.length];
         var next = new AtomicInteger();
         Workers.run(executor, Math.min(workersMax, queries.length), () -> {
             for (int i = next.getAndIncrement(); i < queries.length; i = next.getAndIncrement()) {
-                answers[i] = rescore(segment, queries[i], merged(scans, i), options);
+                results[i] = rescore(segment, queries[i], mergeCandidates(scans, i), options);
             }
         });
-        return List.of(answers);
+        return List.of(results);
     }
 
-    private List<GroupScan> scan(Int8Copy copy, QueryCodes[] codes, float[][] queries, ScanOptions options) {
+    private List<GroupScan> scan(QuantizedVectors quantized, QueryCodes[] codes, float[][] queries, ScanOptions options) {
         short[][] tiles = GroupScan.tiles(codes);
-        long work = copy.memory().byteSize() * codes.length;
+        long work = quantized.memory().byteSize() * codes.length;
         int workers = Math.clamp(work / BYTES_PER_WORKER, 1, workersMax);
-        int piece = workers == 1 ? copy.groups() : Math.max(1, copy.groups() / (workers * PIECES_PER_WORKER));
+        int chunkGroups = workers == 1 ? quantized.groups() : Math.max(1, quantized.groups() / (workers * CHUNKS_PER_WORKER));
         List<GroupScan> scans = new ArrayList<>();
         var next = new AtomicInteger();
         Workers.run(executor, workers, () -> {
-            var scan = new GroupScan(copy, options, codes, tiles, queries);
+            var scan = new GroupScan(quantized, options, codes, tiles, queries);
             synchronized (scans) {
                 scans.add(scan);
             }
-            for (int at = next.getAndAdd(piece); at < copy.groups(); at = next.getAndAdd(piece)) {
-                scan.scan(at, Math.min(copy.groups(), at + piece));
+            for (int at = next.getAndAdd(chunkGroups); at < quantized.groups(); at = next.getAndAdd(chunkGroups)) {
+                scan.scan(at, Math.min(quantized.groups(), at + chunkGroups));
             }
         });
         return scans;
     }
 
-    private static Candidates merged(List<GroupScan> scans, int query) {
+    private static Candidates mergeCandidates(List<GroupScan> scans, int query) {
         Candidates all = scans.getFirst().candidates(query);
         for (int i = 1; i < scans.size(); i++) all.addAll(scans.get(i).candidates(query));
         return all;
@@ -137,14 +137,14 @@ public final class FlatScanner {
     /** Rescores the candidates. The k most promising go first, because their exact scores tighten the limit for the rest. */
     private static SegmentHits rescore(SegmentVectors segment, float[] query, Candidates candidates, ScanOptions options) {
         var rescorer = new Rescorer(segment, query, options);
-        double likely = candidates.limit();
+        double initialLimit = candidates.limit();
         for (int i = 0; i < candidates.size(); i++) {
-            if (candidates.high(i) <= likely) rescorer.add(candidates.row(i));
+            if (candidates.high(i) <= initialLimit) rescorer.add(candidates.row(i));
         }
         rescorer.flush();
         for (int i = 0; i < candidates.size(); i++) {
-            boolean isRest = candidates.high(i) > likely;
-            if (isRest && candidates.low(i) <= Math.nextUp((float) rescorer.limit())) rescorer.add(candidates.row(i));
+            boolean notScoredYet = candidates.high(i) > initialLimit;
+            if (notScoredYet && candidates.low(i) <= Math.nextUp((float) rescorer.limit())) rescorer.add(candidates.row(i));
         }
         return rescorer.best();
     }

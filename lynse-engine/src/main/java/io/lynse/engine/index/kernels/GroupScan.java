@@ -3,7 +3,7 @@ package io.lynse.engine.index.kernels;
 /** The first pass of one thread. Scans groups of rows against all queries and keeps the surviving rows as {@link Candidates}. */
 final class GroupScan {
 
-    private final Int8Copy copy;
+    private final QuantizedVectors quantized;
     private final ScanOptions options;
     private final short[][] codes;
     private final short[][] tiles;
@@ -15,19 +15,19 @@ final class GroupScan {
      * @param codes the quantized form of each query
      * @param tiles the queries in tiles of four, from {@link #tiles}. Any remaining queries are scanned individually.
      */
-    GroupScan(Int8Copy copy, ScanOptions options, QueryCodes[] codes, short[][] tiles, float[][] queries) {
-        this.copy = copy;
+    GroupScan(QuantizedVectors quantized, ScanOptions options, QueryCodes[] codes, short[][] tiles, float[][] queries) {
+        this.quantized = quantized;
         this.options = options;
         this.codes = new short[codes.length][];
         this.tiles = tiles;
         bounds = new ScoreBound[codes.length];
         candidates = new Candidates[codes.length];
-        double floor = options.floor().badness(options.metric());
+        double maxKey = options.floor().maxDistanceKey(options.metric());
         for (int i = 0; i < codes.length; i++) {
             this.codes[i] = codes[i].codes();
-            bounds[i] = ScoreBound.of(options.metric(), copy, codes[i], queries[i]);
-            bounds[i].limit(floor);
-            candidates[i] = new Candidates(options.k(), floor);
+            bounds[i] = ScoreBound.of(options.metric(), quantized, codes[i], queries[i]);
+            bounds[i].setLimit(maxKey);
+            candidates[i] = new Candidates(options.k(), maxKey);
         }
         dots = new int[DotKernels.TILE * Lanes.GROUP_ROWS];
     }
@@ -47,37 +47,37 @@ final class GroupScan {
 
     void scan(int fromGroup, int toGroup) {
         for (int group = fromGroup; group < toGroup; group++) {
-            long at = copy.group(group);
+            long offset = quantized.groupOffset(group);
             for (int tile = 0; tile < tiles.length; tile++) {
-                DotKernels.four(copy.memory(), at, tiles[tile], dots, 0);
+                DotKernels.dotFour(quantized.memory(), offset, tiles[tile], dots, 0);
                 int first = tile * DotKernels.TILE;
                 int count = Math.min(DotKernels.TILE, codes.length - first);
-                for (int i = 0; i < count; i++) keep(first + i, group, i * Lanes.GROUP_ROWS);
+                for (int i = 0; i < count; i++) collectGroup(first + i, group, i * Lanes.GROUP_ROWS);
             }
             for (int query = tiles.length * DotKernels.TILE; query < codes.length; query++) {
-                DotKernels.one(copy.memory(), at, codes[query], dots, 0);
-                keep(query, group, 0);
+                DotKernels.dotOne(quantized.memory(), offset, codes[query], dots, 0);
+                collectGroup(query, group, 0);
             }
         }
     }
 
-    private void keep(int query, int group, int from) {
+    private void collectGroup(int query, int group, int from) {
         int first = group * Lanes.GROUP_ROWS;
-        long statistics = copy.statistics(group);
-        long reachable = bounds[query].reachable(dots, from, statistics);
-        int rest = copy.rows() - first;
-        if (rest < Lanes.GROUP_ROWS) reachable &= (1L << rest) - 1;
-        while (reachable != 0) {
-            int row = Long.numberOfTrailingZeros(reachable);
-            reachable &= reachable - 1;
-            if (options.accept().accepts(first + row)) keepRow(query, first, row, dots[from + row], statistics);
+        long statistics = quantized.statisticsOffset(group);
+        long survivors = bounds[query].candidateMask(dots, from, statistics);
+        int remainingRows = quantized.rows() - first;
+        if (remainingRows < Lanes.GROUP_ROWS) survivors &= (1L << remainingRows) - 1;
+        while (survivors != 0) {
+            int row = Long.numberOfTrailingZeros(survivors);
+            survivors &= survivors - 1;
+            if (options.accept().accepts(first + row)) collectRow(query, first, row, dots[from + row], statistics);
         }
     }
 
-    private void keepRow(int query, int first, int row, int dot, long statistics) {
+    private void collectRow(int query, int first, int row, int dot, long statistics) {
         ScoreBound bound = bounds[query];
         Candidates kept = candidates[query];
-        bound.bound(dot, statistics, row);
-        if (kept.add(first + row, bound.low, bound.high)) bound.limit(kept.limit());
+        bound.computeBounds(dot, statistics, row);
+        if (kept.add(first + row, bound.low, bound.high)) bound.setLimit(kept.limit());
     }
 }

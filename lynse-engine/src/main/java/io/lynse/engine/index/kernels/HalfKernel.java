@@ -24,10 +24,10 @@ final class HalfKernel implements ScanKernel {
     @Override
     public void innerProducts(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         for (int r = 0; r < count; r += ROWS) {
-            int here = widen(rows, from, r, count, queries);
+            int tileRows = widen(rows, from, r, count, queries);
             for (int q = 0; q < queries.length; q++) {
                 products(tile, queries[q], sums);
-                System.arraycopy(sums, 0, out[q], r, here);
+                System.arraycopy(sums, 0, out[q], r, tileRows);
             }
         }
     }
@@ -35,10 +35,10 @@ final class HalfKernel implements ScanKernel {
     @Override
     public void squaredDistances(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         for (int r = 0; r < count; r += ROWS) {
-            int here = widen(rows, from, r, count, queries);
+            int tileRows = widen(rows, from, r, count, queries);
             for (int q = 0; q < queries.length; q++) {
                 squares(tile, queries[q], sums);
-                System.arraycopy(sums, 0, out[q], r, here);
+                System.arraycopy(sums, 0, out[q], r, tileRows);
             }
         }
     }
@@ -47,33 +47,33 @@ final class HalfKernel implements ScanKernel {
     private int widen(MemorySegment rows, long from, int r, int count, float[][] queries) {
         if (queries.length == 0) return 0;
         int dimension = queries[0].length;
-        int here = Math.min(ROWS, count - r);
+        int tileRows = Math.min(ROWS, count - r);
         if (tile.length != ROWS * dimension) {
             halves = new short[ROWS * dimension];
             tile = new float[ROWS * dimension];
         }
-        StoredElements.readHalves(rows, from + (long) r * dimension * Short.BYTES, halves, tile, here * dimension);
-        return here;
+        StoredElements.readHalves(rows, from + (long) r * dimension * Short.BYTES, halves, tile, tileRows * dimension);
+        return tileRows;
     }
 
     private static void products(float[] tile, float[] query, float[] sums) {
         int dimension = query.length;
-        int whole = SPECIES.loopBound(dimension);
+        int vectorBound = SPECIES.loopBound(dimension);
         FloatVector a = FloatVector.zero(SPECIES);
         FloatVector b = a;
         FloatVector c = a;
         FloatVector d = a;
-        for (int i = 0; i < whole; i += LANES) {
+        for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
             a = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i), x, a);
             b = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + dimension), x, b);
             c = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + 2 * dimension), x, c);
             d = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + 3 * dimension), x, d);
         }
-        sums[0] = a.reduceLanes(VectorOperators.ADD) + productTail(tile, 0, query, whole);
-        sums[1] = b.reduceLanes(VectorOperators.ADD) + productTail(tile, dimension, query, whole);
-        sums[2] = c.reduceLanes(VectorOperators.ADD) + productTail(tile, 2 * dimension, query, whole);
-        sums[3] = d.reduceLanes(VectorOperators.ADD) + productTail(tile, 3 * dimension, query, whole);
+        sums[0] = a.reduceLanes(VectorOperators.ADD) + productTail(tile, 0, query, vectorBound);
+        sums[1] = b.reduceLanes(VectorOperators.ADD) + productTail(tile, dimension, query, vectorBound);
+        sums[2] = c.reduceLanes(VectorOperators.ADD) + productTail(tile, 2 * dimension, query, vectorBound);
+        sums[3] = d.reduceLanes(VectorOperators.ADD) + productTail(tile, 3 * dimension, query, vectorBound);
     }
 
     private static float productTail(float[] tile, int row, float[] query, int from) {
@@ -84,22 +84,22 @@ final class HalfKernel implements ScanKernel {
 
     private static void squares(float[] tile, float[] query, float[] sums) {
         int dimension = query.length;
-        int whole = SPECIES.loopBound(dimension);
+        int vectorBound = SPECIES.loopBound(dimension);
         FloatVector a = FloatVector.zero(SPECIES);
         FloatVector b = a;
         FloatVector c = a;
         FloatVector d = a;
-        for (int i = 0; i < whole; i += LANES) {
+        for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
             a = addSquare(FloatVector.fromArray(SPECIES, tile, i), x, a);
             b = addSquare(FloatVector.fromArray(SPECIES, tile, i + dimension), x, b);
             c = addSquare(FloatVector.fromArray(SPECIES, tile, i + 2 * dimension), x, c);
             d = addSquare(FloatVector.fromArray(SPECIES, tile, i + 3 * dimension), x, d);
         }
-        sums[0] = a.reduceLanes(VectorOperators.ADD) + squareTail(tile, 0, query, whole);
-        sums[1] = b.reduceLanes(VectorOperators.ADD) + squareTail(tile, dimension, query, whole);
-        sums[2] = c.reduceLanes(VectorOperators.ADD) + squareTail(tile, 2 * dimension, query, whole);
-        sums[3] = d.reduceLanes(VectorOperators.ADD) + squareTail(tile, 3 * dimension, query, whole);
+        sums[0] = a.reduceLanes(VectorOperators.ADD) + squareTail(tile, 0, query, vectorBound);
+        sums[1] = b.reduceLanes(VectorOperators.ADD) + squareTail(tile, dimension, query, vectorBound);
+        sums[2] = c.reduceLanes(VectorOperators.ADD) + squareTail(tile, 2 * dimension, query, vectorBound);
+        sums[3] = d.reduceLanes(VectorOperators.ADD) + squareTail(tile, 3 * dimension, query, vectorBound);
     }
 
     private static FloatVector addSquare(FloatVector row, FloatVector query, FloatVector sum) {

@@ -17,14 +17,14 @@ public final class KernelWarmUp {
     private static final int ROWS = 550;
 
     /** The short dimension keeps the uncompiled rounds cheap. The long one is added later, and makes C2 discard its assumptions and recompile. */
-    private static final int SHORT = 64;
+    private static final int SHORT_DIMENSION = 64;
 
-    private static final int LONG = 388;
+    private static final int LONG_DIMENSION = 388;
 
     /** The number of rounds that are compared with the preceding ones. A window must be long enough to contain a C2 compilation. */
     private static final int WINDOW = 40;
 
-    private static final double STILL_FALLING = 0.8;
+    private static final double IMPROVEMENT_RATIO = 0.8;
 
     private KernelWarmUp() {}
 
@@ -40,34 +40,34 @@ public final class KernelWarmUp {
      * Runs the warm-up.
      *
      * @param budget the time after which no new round starts. Compilation needs 2 to 3 CPU seconds, and can take several times longer on a busy machine.
-     * @param stop polled after each round for cancellation
+     * @param cancelled polled after each round for cancellation
      */
-    public static Outcome run(Duration budget, BooleanSupplier stop) {
-        long began = System.nanoTime();
+    public static Outcome run(Duration budget, BooleanSupplier cancelled) {
+        long startNanos = System.nanoTime();
         try (var arena = Arena.ofConfined()) {
-            var narrow = new Sample(arena, SHORT);
-            var wide = new Sample(arena, LONG);
+            var narrow = new Sample(arena, SHORT_DIMENSION);
+            var wide = new Sample(arena, LONG_DIMENSION);
             long fastestBefore = Long.MAX_VALUE;
             long fastest = Long.MAX_VALUE;
             for (int rounds = 1; ; rounds++) {
-                long roundBegan = System.nanoTime();
+                long roundStartNanos = System.nanoTime();
                 narrow.scan();
                 if (rounds > WINDOW) wide.scan();
                 long now = System.nanoTime();
-                fastest = Math.min(fastest, now - roundBegan);
+                fastest = Math.min(fastest, now - roundStartNanos);
                 boolean settled = false;
                 if (rounds % WINDOW == 0) {
-                    settled = rounds > 2 * WINDOW && fastest > STILL_FALLING * fastestBefore;
+                    settled = rounds > 2 * WINDOW && fastest > IMPROVEMENT_RATIO * fastestBefore;
                     fastestBefore = fastest;
                     fastest = Long.MAX_VALUE;
                 }
-                if (settled || now - began >= budget.toNanos() || stop.getAsBoolean()) return new Outcome(rounds, Duration.ofNanos(now - began), settled);
+                if (settled || now - startNanos >= budget.toNanos() || cancelled.getAsBoolean()) return new Outcome(rounds, Duration.ofNanos(now - startNanos), settled);
             }
         }
     }
 
     private static final class Sample {
-        private final FlatScanner scanner = FlatScanner.onOneThread();
+        private final FlatScanner scanner = FlatScanner.singleThreaded();
         private final MemorySegment memory;
         private final int dimension;
         private final List<float[]> queries;
@@ -77,7 +77,7 @@ public final class KernelWarmUp {
             this.dimension = dimension;
             memory = arena.allocate((long) ROWS * dimension * Float.BYTES, Float.BYTES);
             for (int i = 0; i < ROWS; i++) {
-                MemorySegment.copy(vector(random), 0, memory, Int8Copy.FLOAT, (long) i * dimension * Float.BYTES, dimension);
+                MemorySegment.copy(vector(random), 0, memory, QuantizedVectors.FLOAT, (long) i * dimension * Float.BYTES, dimension);
             }
             // One tile of four queries, and one single query.
             queries = Stream.generate(() -> vector(random)).limit(DotKernels.TILE + 1).toList();

@@ -10,14 +10,14 @@ final class Lanes {
     static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** 512 bits with AVX-512, 256 with AVX2, and 128 with NEON. */
-    private static final VectorShape WHOLE = VectorShape.forBitSize(Math.min(512, VectorShape.preferredShape().vectorBitSize()));
+    private static final VectorShape FULL = VectorShape.forBitSize(Math.min(512, VectorShape.preferredShape().vectorBitSize()));
 
-    private static final VectorShape HALF = VectorShape.forBitSize(WHOLE.vectorBitSize() / 2);
+    private static final VectorShape HALF = VectorShape.forBitSize(FULL.vectorBitSize() / 2);
 
-    static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, WHOLE);
-    static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, WHOLE);
-    static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class, WHOLE);
-    static final VectorSpecies<Double> DOUBLES = VectorSpecies.of(double.class, WHOLE);
+    static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, FULL);
+    static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, FULL);
+    static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class, FULL);
+    static final VectorSpecies<Double> DOUBLES = VectorSpecies.of(double.class, FULL);
 
     /** Has the same number of lanes as {@link #SHORTS}. */
     static final VectorSpecies<Byte> HALF_BYTES = VectorSpecies.of(byte.class, HALF);

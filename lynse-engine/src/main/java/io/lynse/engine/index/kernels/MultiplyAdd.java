@@ -9,7 +9,7 @@ import org.apache.lucene.util.Constants;
  * the JDK emulates FMA lane by lane, which makes a scan about 50 times slower. Kernels must not call {@code fma}
  * directly.
  *
- * <p>The two forms round differently. {@link ScanKernel#errorBound} and {@link Int8Copy#slack} allow for a rounded
+ * <p>The two forms round differently. {@link ScanKernel#errorBound} and {@link QuantizedVectors#slack} allow for a rounded
  * product and a rounded sum, so they hold for both, and search results are the same on every CPU.
  */
 final class MultiplyAdd {

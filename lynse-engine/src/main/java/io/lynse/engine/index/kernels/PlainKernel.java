@@ -15,26 +15,26 @@ final class PlainKernel implements ScanKernel {
     }
 
     private interface Operation {
-        float of(float[] row, float[] query);
+        float apply(float[] row, float[] query);
     }
 
     @Override
     public void innerProducts(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
-        each(rows, from, count, queries, out, VectorUtil::dotProduct);
+        applyToAllPairs(rows, from, count, queries, out, VectorUtil::dotProduct);
     }
 
     @Override
     public void squaredDistances(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
-        each(rows, from, count, queries, out, VectorUtil::squareDistance);
+        applyToAllPairs(rows, from, count, queries, out, VectorUtil::squareDistance);
     }
 
-    private void each(MemorySegment rows, long from, int count, float[][] queries, float[][] out, Operation operation) {
+    private void applyToAllPairs(MemorySegment rows, long from, int count, float[][] queries, float[][] out, Operation operation) {
         if (queries.length == 0) return;
         var row = new float[queries[0].length];
         long rowBytes = (long) row.length * elements.bytes();
         for (int r = 0; r < count; r++) {
             StoredElements.read(elements, rows, from + r * rowBytes, row, row.length);
-            for (int q = 0; q < queries.length; q++) out[q][r] = operation.of(row, queries[q]);
+            for (int q = 0; q < queries.length; q++) out[q][r] = operation.apply(row, queries[q]);
         }
     }
 }

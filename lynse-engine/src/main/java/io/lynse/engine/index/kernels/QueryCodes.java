@@ -14,18 +14,18 @@ import io.lynse.model.Metric;
  */
 record QueryCodes(short[] codes, double scale, double squares, double error, double length, double shift) {
 
-    static QueryCodes of(float[] query, Int8Copy copy, Metric metric) {
+    static QueryCodes of(float[] query, QuantizedVectors quantized, Metric metric) {
         int dimension = query.length;
-        float[] mean = copy.mean();
+        float[] mean = quantized.mean();
         var precise = new double[dimension];
-        double widest = 0;
+        double maxMagnitude = 0;
         for (int i = 0; i < dimension; i++) {
             precise[i] = metric == Metric.L2 ? (double) query[i] - mean[i] : query[i];
-            widest = Math.max(widest, Math.abs(precise[i]));
+            maxMagnitude = Math.max(maxMagnitude, Math.abs(precise[i]));
         }
-        double scale = widest / DotKernels.QUERY_MAX;
-        double inverse = widest == 0 ? 0 : DotKernels.QUERY_MAX / widest;
-        var codes = new short[Int8Copy.paddedDimension(dimension)];
+        double scale = maxMagnitude / DotKernels.QUERY_MAX;
+        double inverse = maxMagnitude == 0 ? 0 : DotKernels.QUERY_MAX / maxMagnitude;
+        var codes = new short[QuantizedVectors.paddedDimension(dimension)];
         long codeSquares = 0;
         double lossSquares = 0;
         double lengthSquares = 0;
@@ -37,7 +37,7 @@ record QueryCodes(short[] codes, double scale, double squares, double error, dou
             lossSquares += loss * loss;
             lengthSquares += precise[i] * precise[i];
         }
-        double slack = Int8Copy.slack(dimension);
+        double slack = QuantizedVectors.slack(dimension);
         double norms = Math.sqrt(ExactScore.dot(query, query)) + Math.sqrt(ExactScore.dot(mean, mean));
         // Keep these positive. They may be multiplied by infinity, and 0 times infinity is NaN.
         double error = Math.sqrt(lossSquares) * (1 + slack) + slack * norms + Double.MIN_NORMAL;

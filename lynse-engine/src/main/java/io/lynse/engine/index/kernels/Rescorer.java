@@ -13,7 +13,7 @@ final class Rescorer {
     private final float[] query;
     private final double querySquares;
     private final BestRows best;
-    private final double floor;
+    private final double maxKey;
 
     private final float[][] block;
     private final int[] pending = new int[BLOCK];
@@ -27,7 +27,7 @@ final class Rescorer {
         this.query = query;
         this.querySquares = metric == Metric.COSINE ? ExactScore.dot(query, query) : 0;
         this.best = new BestRows(options.k(), options.ties());
-        this.floor = options.floor().badness(metric);
+        this.maxKey = options.floor().maxDistanceKey(metric);
         this.block = new float[BLOCK][vectors.dimension()];
     }
 
@@ -54,15 +54,15 @@ final class Rescorer {
         }
         for (int i = 0; i < count; i++) {
             double score = metric == Metric.COSINE ? Distances.cosineDistance(sums[i], querySquares, squares[i]) : sums[i];
-            float badness = ExactScore.badness(metric, (float) score);
-            if (badness <= floor) best.offer(badness, pending[i]);
+            float key = ExactScore.distanceKey(metric, (float) score);
+            if (key <= maxKey) best.offer(key, pending[i]);
         }
         count = 0;
     }
 
     /** Returns the distance key above which no further row can change the result. */
     double limit() {
-        return Math.min(floor, best.limit());
+        return Math.min(maxKey, best.limit());
     }
 
     SegmentHits best() {
@@ -81,7 +81,7 @@ final class Rescorer {
     }
 
     /** Sums even and odd components separately, like {@link ExactScore#dot}. Two rows give four independent chains. */
-    private static void pairOfDots(float[] a, float[] x, float[] b, float[] y, double[] sums, int into) {
+    private static void pairOfDots(float[] a, float[] x, float[] b, float[] y, double[] sums, int outOffset) {
         double evenX = 0;
         double oddX = 0;
         double evenY = 0;
@@ -97,8 +97,8 @@ final class Rescorer {
             evenX += (double) a[i] * x[i];
             evenY += (double) b[i] * y[i];
         }
-        sums[into] = evenX + oddX;
-        sums[into + 1] = evenY + oddY;
+        sums[outOffset] = evenX + oddX;
+        sums[outOffset + 1] = evenY + oddY;
     }
 
     private static void distances(float[] query, float[] a, float[] b, float[] c, float[] d, double[] sums) {

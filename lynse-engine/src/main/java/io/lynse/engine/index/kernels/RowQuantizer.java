@@ -28,7 +28,7 @@ final class RowQuantizer {
 
     RowQuantizer(float[] mean) {
         dimension = mean.length;
-        slack = Int8Copy.slack(dimension);
+        slack = QuantizedVectors.slack(dimension);
         int lanes = Lanes.FLOATS.length();
         int padded = (dimension + lanes - 1) / lanes * lanes;
         this.mean = Arrays.copyOf(mean, padded);
@@ -45,19 +45,19 @@ final class RowQuantizer {
     }
 
     void quantize() {
-        float widest = Math.min(widest(), Float.MAX_VALUE);
-        float step = widest / Int8Copy.CODE_MAX;
+        float maxMagnitude = Math.min(maxMagnitude(), Float.MAX_VALUE);
+        float step = maxMagnitude / QuantizedVectors.CODE_MAX;
         // A subnormal step is too imprecise, so the whole row then counts as quantization error.
         boolean usable = step >= Float.MIN_NORMAL;
         scale = usable ? step : 0;
-        squares = encode(usable ? Int8Copy.CODE_MAX / widest : 0);
+        squares = encode(usable ? QuantizedVectors.CODE_MAX / maxMagnitude : 0);
         length = roundUp(scale * Math.sqrt(squares) * (1 + slack));
-        measure();
+        measureError();
     }
 
     /** Writes the codes to every {@link Lanes#GROUP_ROWS}-th byte. */
-    void spread(byte[] target, int lane) {
-        for (int i = 0, at = lane; i < dimension; i++, at += Lanes.GROUP_ROWS) target[at] = (byte) codes[i];
+    void scatter(byte[] target, int lane) {
+        for (int i = 0, offset = lane; i < dimension; i++, offset += Lanes.GROUP_ROWS) target[offset] = (byte) codes[i];
     }
 
     float scale() {
@@ -80,18 +80,18 @@ final class RowQuantizer {
         return norm;
     }
 
-    private float widest() {
-        FloatVector widest = FloatVector.zero(Lanes.FLOATS);
+    private float maxMagnitude() {
+        FloatVector maxMagnitude = FloatVector.zero(Lanes.FLOATS);
         for (int i = 0; i < row.length; i += Lanes.FLOATS.length()) {
-            widest = widest.max(centred(i).abs());
+            maxMagnitude = maxMagnitude.max(subtractMean(i).abs());
         }
-        return widest.reduceLanes(VectorOperators.MAX);
+        return maxMagnitude.reduceLanes(VectorOperators.MAX);
     }
 
     private int encode(float inverse) {
         IntVector sum = IntVector.zero(Lanes.INTS);
         for (int i = 0; i < row.length; i += Lanes.FLOATS.length()) {
-            FloatVector rounded = centred(i).mul(inverse).max(-Int8Copy.CODE_MAX).min(Int8Copy.CODE_MAX).add(ROUND).sub(ROUND);
+            FloatVector rounded = subtractMean(i).mul(inverse).max(-QuantizedVectors.CODE_MAX).min(QuantizedVectors.CODE_MAX).add(ROUND).sub(ROUND);
             IntVector code = (IntVector) rounded.convert(VectorOperators.F2I, 0);
             code.intoArray(codes, i);
             sum = sum.add(code.mul(code));
@@ -100,25 +100,25 @@ final class RowQuantizer {
     }
 
     /** Subtracts the mean. The result can be infinite if both values are huge, but is never NaN. */
-    private FloatVector centred(int at) {
-        return FloatVector.fromArray(Lanes.FLOATS, row, at).sub(FloatVector.fromArray(Lanes.FLOATS, mean, at));
+    private FloatVector subtractMean(int offset) {
+        return FloatVector.fromArray(Lanes.FLOATS, row, offset).sub(FloatVector.fromArray(Lanes.FLOATS, mean, offset));
     }
 
-    private void measure() {
+    private void measureError() {
         DoubleVector loss = DoubleVector.zero(Lanes.DOUBLES);
-        DoubleVector whole = loss;
+        DoubleVector normSquares = loss;
         DoubleVector step = DoubleVector.broadcast(Lanes.DOUBLES, -scale);
         for (int i = 0; i < row.length; i += Lanes.DOUBLES.length()) {
             var x = (DoubleVector) FloatVector.fromArray(Lanes.HALF_FLOATS, row, i).convertShape(VectorOperators.F2D, Lanes.DOUBLES, 0);
             var code = (DoubleVector) IntVector.fromArray(Lanes.HALF_INTS, codes, i).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
             DoubleVector centered = x.sub(DoubleVector.fromArray(Lanes.DOUBLES, preciseMean, i));
-            DoubleVector rest = MultiplyAdd.of(code, step, centered);
-            loss = MultiplyAdd.of(rest, rest, loss);
-            whole = MultiplyAdd.of(x, x, whole);
+            DoubleVector residual = MultiplyAdd.of(code, step, centered);
+            loss = MultiplyAdd.of(residual, residual, loss);
+            normSquares = MultiplyAdd.of(x, x, normSquares);
         }
-        norm = Math.sqrt(whole.reduceLanes(VectorOperators.ADD));
-        double lost = Math.sqrt(loss.reduceLanes(VectorOperators.ADD));
-        error = roundUp(lost * (1 + slack) + slack * (norm + meanNorm + length));
+        norm = Math.sqrt(normSquares.reduceLanes(VectorOperators.ADD));
+        double lossNorm = Math.sqrt(loss.reduceLanes(VectorOperators.ADD));
+        error = roundUp(lossNorm * (1 + slack) + slack * (norm + meanNorm + length));
     }
 
     private static float roundUp(double value) {

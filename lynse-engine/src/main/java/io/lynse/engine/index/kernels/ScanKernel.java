@@ -8,7 +8,7 @@ public interface ScanKernel {
     /**
      * Computes the inner product of each row with each query.
      *
-     * @param rows consecutive rows of the element type that was passed to {@link ScanKernels#over}
+     * @param rows consecutive rows of the element type that was passed to {@link ScanKernels#newKernel}
      * @param from the byte offset of the first row
      * @param count the number of rows
      * @param queries vectors with the same dimension as the rows

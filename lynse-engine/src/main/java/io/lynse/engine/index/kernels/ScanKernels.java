@@ -7,14 +7,14 @@ public enum ScanKernels {
     /** Uses the JDK's Vector API. */
     SIMD {
         @Override
-        public ScanKernel over(ElementType rows) {
+        public ScanKernel newKernel(ElementType rows) {
             return rows == ElementType.FLOAT16 ? new HalfKernel() : new SimdKernel();
         }
     },
     /** Uses Lucene's functions, one row and query at a time. */
     STOCK {
         @Override
-        public ScanKernel over(ElementType rows) {
+        public ScanKernel newKernel(ElementType rows) {
             return new PlainKernel(rows);
         }
     };
@@ -26,8 +26,8 @@ public enum ScanKernels {
 
     /** Returns whether the Vector API module and the C2 compiler are both available. Without C2, every vector is boxed: a scan of 5,000 x 384 took 101 ms, compared with 2 to 4 ms for Lucene's functions. */
     static boolean isVectorApiCompiled() {
-        boolean secondCompiler = !System.getProperty("java.vm.info", "").contains("emulated-client");
-        return secondCompiler && ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
+        boolean hasC2 = !System.getProperty("java.vm.info", "").contains("emulated-client");
+        return hasC2 && ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
     }
 
     /**
@@ -35,5 +35,5 @@ public enum ScanKernels {
      *
      * @param rows the element type of the rows to scan
      */
-    public abstract ScanKernel over(ElementType rows);
+    public abstract ScanKernel newKernel(ElementType rows);
 }

@@ -27,32 +27,32 @@ abstract sealed class ScoreBound permits InnerProductBound, CosineBound, L2Bound
     final MemorySegment memory;
     final QueryCodes query;
 
-    /** The bounds of the row most recently passed to {@link #bound}. */
+    /** The bounds of the row most recently passed to {@link #computeBounds}. */
     double low;
 
     double high;
 
-    ScoreBound(Int8Copy copy, QueryCodes query) {
-        this.memory = copy.memory();
+    ScoreBound(QuantizedVectors quantized, QueryCodes query) {
+        this.memory = quantized.memory();
         this.query = query;
     }
 
-    static ScoreBound of(Metric metric, Int8Copy copy, QueryCodes query, float[] vector) {
+    static ScoreBound of(Metric metric, QuantizedVectors quantized, QueryCodes query, float[] vector) {
         return switch (metric) {
-            case IP -> new InnerProductBound(copy, query);
-            case L2 -> new L2Bound(copy, query);
-            case COSINE -> new CosineBound(copy, query, vector);
+            case IP -> new InnerProductBound(quantized, query);
+            case L2 -> new L2Bound(quantized, query);
+            case COSINE -> new CosineBound(quantized, query, vector);
             default -> throw new IllegalArgumentException("no kernel for metric " + metric);
         };
     }
 
     /** Sets the pruning limit. Rows that cannot have this distance key or a lower one are excluded from now on. */
-    final void limit(double badness) {
-        keep(Math.nextUp((float) badness));
+    final void setLimit(double maxKey) {
+        updateThreshold(Math.nextUp((float) maxKey));
     }
 
-    /** @param badness the limit, already rounded up, which is compared directly with lower bounds */
-    abstract void keep(double badness);
+    /** @param maxKey the limit, already rounded up, which is compared directly with lower bounds */
+    abstract void updateThreshold(double maxKey);
 
     /**
      * Tests all rows of a group against the limit.
@@ -61,24 +61,24 @@ abstract sealed class ScoreBound permits InnerProductBound, CosineBound, L2Bound
      * @param statistics the byte offset of the group's statistics
      * @return a mask in which bit r is set if row r may be within the limit
      */
-    abstract long reachable(int[] dots, int from, long statistics);
+    abstract long candidateMask(int[] dots, int from, long statistics);
 
     /** Computes {@link #low} and {@link #high} for one row. */
-    abstract void bound(int dot, long statistics, int row);
+    abstract void computeBounds(int dot, long statistics, int row);
 
-    static DoubleVector ints(int[] values, int at) {
-        return (DoubleVector) IntVector.fromArray(Lanes.HALF_INTS, values, at).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
+    static DoubleVector ints(int[] values, int offset) {
+        return (DoubleVector) IntVector.fromArray(Lanes.HALF_INTS, values, offset).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
     }
 
-    final DoubleVector ints(long at) {
-        return (DoubleVector) IntVector.fromMemorySegment(Lanes.HALF_INTS, memory, at, Lanes.ORDER).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
+    final DoubleVector ints(long offset) {
+        return (DoubleVector) IntVector.fromMemorySegment(Lanes.HALF_INTS, memory, offset, Lanes.ORDER).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
     }
 
-    final DoubleVector floats(long at) {
-        return (DoubleVector) FloatVector.fromMemorySegment(Lanes.HALF_FLOATS, memory, at, Lanes.ORDER).convertShape(VectorOperators.F2D, Lanes.DOUBLES, 0);
+    final DoubleVector floats(long offset) {
+        return (DoubleVector) FloatVector.fromMemorySegment(Lanes.HALF_FLOATS, memory, offset, Lanes.ORDER).convertShape(VectorOperators.F2D, Lanes.DOUBLES, 0);
     }
 
-    final float statistic(long statistics, int which, int row) {
-        return memory.get(Int8Copy.FLOAT, statistics + which + (long) row * Float.BYTES);
+    final float statistic(long statistics, int fieldOffset, int row) {
+        return memory.get(QuantizedVectors.FLOAT, statistics + fieldOffset + (long) row * Float.BYTES);
     }
 }

@@ -12,7 +12,7 @@ public record ScoreFloor(double score) {
     public static final ScoreFloor NONE = new ScoreFloor(Double.NaN);
 
     /** Returns the largest acceptable distance key. See {@link ExactScore}. */
-    double badness(Metric metric) {
+    double maxDistanceKey(Metric metric) {
         if (Double.isNaN(score)) return Double.POSITIVE_INFINITY;
         return metric.higherIsBetter() ? -score : score;
     }

@@ -23,7 +23,7 @@ public final class SegmentVectors implements AutoCloseable {
     private final int rows;
     private final int dimension;
 
-    private volatile @Nullable Int8Copy copy;
+    private volatile @Nullable QuantizedVectors quantized;
     private boolean closed;
 
     /**
@@ -55,8 +55,8 @@ public final class SegmentVectors implements AutoCloseable {
         }
         long bytes = (long) values.size() * values.dimension() * Float.BYTES;
         if (input.length() != bytes) return Optional.empty();
-        MemorySegment whole = input.segmentSliceOrNull(0, bytes);
-        return whole == null ? Optional.empty() : Optional.of(new SegmentVectors(whole, ElementType.FLOAT32, values.size(), values.dimension()));
+        MemorySegment contiguous = input.segmentSliceOrNull(0, bytes);
+        return contiguous == null ? Optional.empty() : Optional.of(new SegmentVectors(contiguous, ElementType.FLOAT32, values.size(), values.dimension()));
     }
 
     public int rows() {
@@ -68,35 +68,35 @@ public final class SegmentVectors implements AutoCloseable {
     }
 
     /** Returns the off-heap size of the quantized vectors, which is slightly more than a quarter of the float32 size. */
-    public long copyBytes() {
-        return Int8Copy.bytes(rows, dimension);
+    public long quantizedBytes() {
+        return QuantizedVectors.bytes(rows, dimension);
     }
 
     /**
      * Quantizes the vectors now, so that no search has to wait for it.
      *
-     * @param stop polled periodically for cancellation
+     * @param cancelled polled periodically for cancellation
      * @throws CancellationException if {@code stop} returns true. The vectors then remain unquantized.
      */
-    public void prepare(BooleanSupplier stop) {
-        copy(stop);
+    public void prepare(BooleanSupplier cancelled) {
+        quantized(cancelled);
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        Int8Copy made = copy;
-        if (made != null) made.close();
-        copy = null;
+        QuantizedVectors current = quantized;
+        if (current != null) current.close();
+        quantized = null;
     }
 
-    Int8Copy copy() {
-        return copy(() -> false);
+    QuantizedVectors quantized() {
+        return quantized(() -> false);
     }
 
-    private Int8Copy copy(BooleanSupplier stop) {
-        Int8Copy made = copy;
-        return made != null ? made : makeCopy(stop);
+    private QuantizedVectors quantized(BooleanSupplier cancelled) {
+        QuantizedVectors current = quantized;
+        return current != null ? current : quantize(cancelled);
     }
 
     /** @param target an array with at least one element per dimension */
@@ -104,13 +104,13 @@ public final class SegmentVectors implements AutoCloseable {
         StoredElements.read(elements, memory, (long) row * dimension * elements.bytes(), target, dimension);
     }
 
-    private synchronized Int8Copy makeCopy(BooleanSupplier stop) {
+    private synchronized QuantizedVectors quantize(BooleanSupplier cancelled) {
         if (closed) throw new IllegalStateException("the vectors are closed");
-        Int8Copy made = copy;
-        if (made == null) {
-            made = Int8Copy.of(this, stop);
-            copy = made;
+        QuantizedVectors current = quantized;
+        if (current == null) {
+            current = QuantizedVectors.of(this, cancelled);
+            quantized = current;
         }
-        return made;
+        return current;
     }
 }

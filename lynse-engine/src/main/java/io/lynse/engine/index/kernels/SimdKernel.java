@@ -64,9 +64,9 @@ final class SimdKernel implements ScanKernel {
         for (; r < count; r++) out[r] = square(rows, from + r * rowBytes, query);
     }
 
-    private static void dot4x2(MemorySegment rows, long at, float[] p, float[] q, float[] outP, float[] outQ, int r) {
+    private static void dot4x2(MemorySegment rows, long offset, float[] p, float[] q, float[] outP, float[] outQ, int r) {
         int dimension = p.length;
-        int whole = SPECIES.loopBound(dimension);
+        int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
         FloatVector p0 = FloatVector.zero(SPECIES);
         FloatVector p1 = p0;
@@ -76,74 +76,74 @@ final class SimdKernel implements ScanKernel {
         FloatVector q1 = p0;
         FloatVector q2 = p0;
         FloatVector q3 = p0;
-        for (int i = 0; i < whole; i += LANES) {
+        for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, p, i);
             FloatVector y = FloatVector.fromArray(SPECIES, q, i);
-            long byteAt = at + (long) i * Float.BYTES;
-            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE);
+            long byteOffset = offset + (long) i * Float.BYTES;
+            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE);
             p0 = MultiplyAdd.of(row, x, p0);
             q0 = MultiplyAdd.of(row, y, q0);
-            row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE);
+            row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + rowBytes, LITTLE);
             p1 = MultiplyAdd.of(row, x, p1);
             q1 = MultiplyAdd.of(row, y, q1);
-            row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE);
+            row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE);
             p2 = MultiplyAdd.of(row, x, p2);
             q2 = MultiplyAdd.of(row, y, q2);
-            row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE);
+            row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE);
             p3 = MultiplyAdd.of(row, x, p3);
             q3 = MultiplyAdd.of(row, y, q3);
         }
-        outP[r] = p0.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, p, whole);
-        outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + rowBytes, p, whole);
-        outP[r + 2] = p2.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + 2 * rowBytes, p, whole);
-        outP[r + 3] = p3.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + 3 * rowBytes, p, whole);
-        outQ[r] = q0.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, q, whole);
-        outQ[r + 1] = q1.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + rowBytes, q, whole);
-        outQ[r + 2] = q2.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + 2 * rowBytes, q, whole);
-        outQ[r + 3] = q3.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + 3 * rowBytes, q, whole);
+        outP[r] = p0.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, p, vectorBound);
+        outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + rowBytes, p, vectorBound);
+        outP[r + 2] = p2.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 2 * rowBytes, p, vectorBound);
+        outP[r + 3] = p3.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 3 * rowBytes, p, vectorBound);
+        outQ[r] = q0.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, q, vectorBound);
+        outQ[r + 1] = q1.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + rowBytes, q, vectorBound);
+        outQ[r + 2] = q2.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 2 * rowBytes, q, vectorBound);
+        outQ[r + 3] = q3.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 3 * rowBytes, q, vectorBound);
     }
 
-    private static void dot4x1(MemorySegment rows, long at, float[] query, float[] out, int r) {
+    private static void dot4x1(MemorySegment rows, long offset, float[] query, float[] out, int r) {
         int dimension = query.length;
-        int whole = SPECIES.loopBound(dimension);
+        int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
         FloatVector a = FloatVector.zero(SPECIES);
         FloatVector b = a;
         FloatVector c = a;
         FloatVector d = a;
-        for (int i = 0; i < whole; i += LANES) {
+        for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
-            long byteAt = at + (long) i * Float.BYTES;
-            a = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE), x, a);
-            b = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE), x, b);
-            c = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE), x, c);
-            d = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE), x, d);
+            long byteOffset = offset + (long) i * Float.BYTES;
+            a = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE), x, a);
+            b = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + rowBytes, LITTLE), x, b);
+            c = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE), x, c);
+            d = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE), x, d);
         }
-        out[r] = a.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, query, whole);
-        out[r + 1] = b.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + rowBytes, query, whole);
-        out[r + 2] = c.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + 2 * rowBytes, query, whole);
-        out[r + 3] = d.reduceLanes(VectorOperators.ADD) + dotTail(rows, at + 3 * rowBytes, query, whole);
+        out[r] = a.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, query, vectorBound);
+        out[r + 1] = b.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + rowBytes, query, vectorBound);
+        out[r + 2] = c.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 2 * rowBytes, query, vectorBound);
+        out[r + 3] = d.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 3 * rowBytes, query, vectorBound);
     }
 
-    private static float dot(MemorySegment rows, long at, float[] query) {
-        int whole = SPECIES.loopBound(query.length);
+    private static float dot(MemorySegment rows, long offset, float[] query) {
+        int vectorBound = SPECIES.loopBound(query.length);
         FloatVector sum = FloatVector.zero(SPECIES);
-        for (int i = 0; i < whole; i += LANES) {
-            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, at + (long) i * Float.BYTES, LITTLE);
+        for (int i = 0; i < vectorBound; i += LANES) {
+            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, offset + (long) i * Float.BYTES, LITTLE);
             sum = MultiplyAdd.of(row, FloatVector.fromArray(SPECIES, query, i), sum);
         }
-        return sum.reduceLanes(VectorOperators.ADD) + dotTail(rows, at, query, whole);
+        return sum.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, query, vectorBound);
     }
 
-    private static float dotTail(MemorySegment rows, long at, float[] query, int from) {
+    private static float dotTail(MemorySegment rows, long offset, float[] query, int from) {
         float sum = 0;
-        for (int i = from; i < query.length; i++) sum += rows.get(FLOAT, at + (long) i * Float.BYTES) * query[i];
+        for (int i = from; i < query.length; i++) sum += rows.get(FLOAT, offset + (long) i * Float.BYTES) * query[i];
         return sum;
     }
 
-    private static void square4x2(MemorySegment rows, long at, float[] p, float[] q, float[] outP, float[] outQ, int r) {
+    private static void square4x2(MemorySegment rows, long offset, float[] p, float[] q, float[] outP, float[] outQ, int r) {
         int dimension = p.length;
-        int whole = SPECIES.loopBound(dimension);
+        int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
         FloatVector p0 = FloatVector.zero(SPECIES);
         FloatVector p1 = p0;
@@ -153,63 +153,63 @@ final class SimdKernel implements ScanKernel {
         FloatVector q1 = p0;
         FloatVector q2 = p0;
         FloatVector q3 = p0;
-        for (int i = 0; i < whole; i += LANES) {
+        for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, p, i);
             FloatVector y = FloatVector.fromArray(SPECIES, q, i);
-            long byteAt = at + (long) i * Float.BYTES;
-            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE);
+            long byteOffset = offset + (long) i * Float.BYTES;
+            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE);
             p0 = addSquare(row, x, p0);
             q0 = addSquare(row, y, q0);
-            row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE);
+            row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + rowBytes, LITTLE);
             p1 = addSquare(row, x, p1);
             q1 = addSquare(row, y, q1);
-            row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE);
+            row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE);
             p2 = addSquare(row, x, p2);
             q2 = addSquare(row, y, q2);
-            row = FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE);
+            row = FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE);
             p3 = addSquare(row, x, p3);
             q3 = addSquare(row, y, q3);
         }
-        outP[r] = p0.reduceLanes(VectorOperators.ADD) + squareTail(rows, at, p, whole);
-        outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + rowBytes, p, whole);
-        outP[r + 2] = p2.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + 2 * rowBytes, p, whole);
-        outP[r + 3] = p3.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + 3 * rowBytes, p, whole);
-        outQ[r] = q0.reduceLanes(VectorOperators.ADD) + squareTail(rows, at, q, whole);
-        outQ[r + 1] = q1.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + rowBytes, q, whole);
-        outQ[r + 2] = q2.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + 2 * rowBytes, q, whole);
-        outQ[r + 3] = q3.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + 3 * rowBytes, q, whole);
+        outP[r] = p0.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, p, vectorBound);
+        outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + rowBytes, p, vectorBound);
+        outP[r + 2] = p2.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 2 * rowBytes, p, vectorBound);
+        outP[r + 3] = p3.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 3 * rowBytes, p, vectorBound);
+        outQ[r] = q0.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, q, vectorBound);
+        outQ[r + 1] = q1.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + rowBytes, q, vectorBound);
+        outQ[r + 2] = q2.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 2 * rowBytes, q, vectorBound);
+        outQ[r + 3] = q3.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 3 * rowBytes, q, vectorBound);
     }
 
-    private static void square4x1(MemorySegment rows, long at, float[] query, float[] out, int r) {
+    private static void square4x1(MemorySegment rows, long offset, float[] query, float[] out, int r) {
         int dimension = query.length;
-        int whole = SPECIES.loopBound(dimension);
+        int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
         FloatVector a = FloatVector.zero(SPECIES);
         FloatVector b = a;
         FloatVector c = a;
         FloatVector d = a;
-        for (int i = 0; i < whole; i += LANES) {
+        for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
-            long byteAt = at + (long) i * Float.BYTES;
-            a = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteAt, LITTLE), x, a);
-            b = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + rowBytes, LITTLE), x, b);
-            c = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 2 * rowBytes, LITTLE), x, c);
-            d = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteAt + 3 * rowBytes, LITTLE), x, d);
+            long byteOffset = offset + (long) i * Float.BYTES;
+            a = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE), x, a);
+            b = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + rowBytes, LITTLE), x, b);
+            c = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE), x, c);
+            d = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE), x, d);
         }
-        out[r] = a.reduceLanes(VectorOperators.ADD) + squareTail(rows, at, query, whole);
-        out[r + 1] = b.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + rowBytes, query, whole);
-        out[r + 2] = c.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + 2 * rowBytes, query, whole);
-        out[r + 3] = d.reduceLanes(VectorOperators.ADD) + squareTail(rows, at + 3 * rowBytes, query, whole);
+        out[r] = a.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, query, vectorBound);
+        out[r + 1] = b.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + rowBytes, query, vectorBound);
+        out[r + 2] = c.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 2 * rowBytes, query, vectorBound);
+        out[r + 3] = d.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 3 * rowBytes, query, vectorBound);
     }
 
-    private static float square(MemorySegment rows, long at, float[] query) {
-        int whole = SPECIES.loopBound(query.length);
+    private static float square(MemorySegment rows, long offset, float[] query) {
+        int vectorBound = SPECIES.loopBound(query.length);
         FloatVector sum = FloatVector.zero(SPECIES);
-        for (int i = 0; i < whole; i += LANES) {
-            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, at + (long) i * Float.BYTES, LITTLE);
+        for (int i = 0; i < vectorBound; i += LANES) {
+            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, offset + (long) i * Float.BYTES, LITTLE);
             sum = addSquare(row, FloatVector.fromArray(SPECIES, query, i), sum);
         }
-        return sum.reduceLanes(VectorOperators.ADD) + squareTail(rows, at, query, whole);
+        return sum.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, query, vectorBound);
     }
 
     private static FloatVector addSquare(FloatVector row, FloatVector query, FloatVector sum) {
@@ -217,10 +217,10 @@ final class SimdKernel implements ScanKernel {
         return MultiplyAdd.of(difference, difference, sum);
     }
 
-    private static float squareTail(MemorySegment rows, long at, float[] query, int from) {
+    private static float squareTail(MemorySegment rows, long offset, float[] query, int from) {
         float sum = 0;
         for (int i = from; i < query.length; i++) {
-            float difference = rows.get(FLOAT, at + (long) i * Float.BYTES) - query[i];
+            float difference = rows.get(FLOAT, offset + (long) i * Float.BYTES) - query[i];
             sum += difference * difference;
         }
         return sum;

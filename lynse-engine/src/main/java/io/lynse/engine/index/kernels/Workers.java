@@ -18,51 +18,51 @@ final class Workers {
      * @param workers the maximum number of threads, including the caller
      */
     static void run(Executor executor, int workers, Runnable work) {
-        List<Turn> turns = new ArrayList<>();
+        List<Helper> helpers = new ArrayList<>();
         try {
             for (int i = 1; i < workers; i++) {
-                var turn = new Turn(work);
-                executor.execute(turn);
-                turns.add(turn);
+                var helper = new Helper(work);
+                executor.execute(helper);
+                helpers.add(helper);
             }
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException rejected) {
             // The calling thread does the remaining work.
         }
         try {
             work.run();
         } finally {
-            turns.forEach(Turn::cancelOrAwait);
+            helpers.forEach(Helper::cancelOrAwait);
         }
-        turns.forEach(Turn::rethrow);
+        helpers.forEach(Helper::rethrow);
     }
 
-    private static final class Turn implements Runnable {
-        private final AtomicBoolean taken = new AtomicBoolean();
-        private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private static final class Helper implements Runnable {
+        private final AtomicBoolean claimed = new AtomicBoolean();
+        private final CompletableFuture<Void> completion = new CompletableFuture<>();
         private final Runnable work;
 
-        Turn(Runnable work) {
+        Helper(Runnable work) {
             this.work = work;
         }
 
         @Override
         public void run() {
-            if (!taken.compareAndSet(false, true)) return;
+            if (!claimed.compareAndSet(false, true)) return;
             try {
                 work.run();
-                end.complete(null);
+                completion.complete(null);
             } catch (Throwable failure) {
-                end.completeExceptionally(failure);
+                completion.completeExceptionally(failure);
             }
         }
 
         void cancelOrAwait() {
-            if (taken.compareAndSet(false, true)) end.complete(null);
-            else end.exceptionally(failure -> null).join();
+            if (claimed.compareAndSet(false, true)) completion.complete(null);
+            else completion.exceptionally(failure -> null).join();
         }
 
         void rethrow() {
-            end.join();
+            completion.join();
         }
     }
 }

@@ -42,18 +42,18 @@ class GraphFilesIT {
     private static final GraphSpec SPEC = new GraphSpec(Metric.L2, 8, 32);
     private static final int ROWS = 1_500;
     private static final KnnVectorsFormat LYNSE =
-            VectorsFormat.writing(ElementType.FLOAT32, GraphBuilds.ofThisProcess(), new GraphTally());
+            VectorsFormat.forWriting(ElementType.FLOAT32, GraphBuilds.ofThisProcess(), new GraphBuildCounter());
 
     private final Random random = new Random(1);
 
     @Test
-    void withoutDuplicatesTheGraphIsTheOneThatLuceneWrites() throws IOException {
+    void matchesLuceneGraphWithoutDuplicates() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
         assertThat(links(merged(segment(LYNSE, rows)))).isEqualTo(links(segment(new LuceneWriterFormat(), rows)));
     }
 
     @Test
-    void aGraphThatLinksDuplicatesIsReadableAndItsNextMergeRebuildsIt() throws IOException {
+    void readsGraphWithLinkedDuplicatesAndRebuildsItOnMerge() throws IOException {
         float[] repeated = vector();
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(row -> row % 10 == 0 ? repeated : vector()).toList();
         Directory stored = segment(new LuceneWriterFormat(), rows);
@@ -70,7 +70,7 @@ class GraphFilesIT {
     }
 
     @Test
-    void aMergeStartsFromTheStoredGraph() throws IOException {
+    void mergeReusesStoredGraph() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
         // A build from scratch would insert the rows in the same order, so the stored graph gets a narrower beam.
         Directory stored = segment(new LuceneWriterFormat(4), rows);
@@ -161,7 +161,7 @@ class GraphFilesIT {
 
         @Override
         public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
-            SPEC.describe(state.segmentInfo);
+            SPEC.writeTo(state.segmentInfo);
             FlatVectorsFormat flat = VectorsFormat.flat(ElementType.FLOAT32, SPEC.metric(), _ -> {});
             return new Lucene99HnswVectorsWriter(state, SPEC.m(), beam, flat, flat.fieldsWriter(state), 1, null, 0);
         }

@@ -36,7 +36,7 @@ class GraphMergesIT {
     private static final int DIMENSION = 6;
     private static final GraphSpec SPEC = new GraphSpec(Metric.L2, 8, 40);
 
-    private final SmallDisk disk = new SmallDisk(new ByteBuffersDirectory());
+    private final FillableDisk disk = new FillableDisk(new ByteBuffersDirectory());
     private final AtomicInteger ended = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicLong nanos = new AtomicLong();
@@ -57,10 +57,10 @@ class GraphMergesIT {
     }
 
     @Test
-    void aFullDiskGivesTheMergeUpAndClosesNothing() throws IOException {
+    void fullDiskAbortsMergeWithoutClosingWriter() throws IOException {
         add(ROWS);
         disk.full = true;
-        merges.want(SPEC);
+        merges.request(SPEC);
         writer.maybeMerge();
         await().atMost(Duration.ofMinutes(1)).until(() -> ended.get() > 0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
@@ -76,7 +76,7 @@ class GraphMergesIT {
         assertThat(state().rows()).isEqualTo(ROWS + 10);
 
         disk.full = false;
-        nanos.addAndGet(GraphMerges.PAUSE.toNanos());
+        nanos.addAndGet(GraphMerges.FAILURE_BACKOFF.toNanos());
         writer.maybeMerge();
         await().atMost(Duration.ofMinutes(1)).until(() -> state().phase() == Phase.READY);
         assertThat(state()).isEqualTo(new IndexState(Phase.READY, ROWS + 10, ROWS + 10, null));
@@ -89,11 +89,11 @@ class GraphMergesIT {
     }
 
     @Test
-    void aGraphBeyondTheHeapIsNotBegun() throws IOException {
+    void doesNotStartGraphThatExceedsHeap() throws IOException {
         writer.rollback();
-        open(GraphHeap.bytes(ROWS - 1, SPEC.m()));
+        open(GraphHeapEstimate.bytes(ROWS - 1, SPEC.m()));
         add(ROWS);
-        merges.want(SPEC);
+        merges.request(SPEC);
         writer.maybeMerge();
         assertThat(ended).hasValue(0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
@@ -105,10 +105,10 @@ class GraphMergesIT {
 
     private void open(long heapMax) throws IOException {
         var builds = new GraphBuilds(heapMax);
-        var tally = new GraphTally();
-        merges = merges(builds, tally);
+        var buildCounter = new GraphBuildCounter();
+        merges = merges(builds, buildCounter);
         var config = new IndexWriterConfig().setUseCompoundFile(false).setCommitOnClose(false).setCodec(new Lucene104Codec() {
-            private final KnnVectorsFormat vectors = VectorsFormat.writing(ElementType.FLOAT32, builds, tally);
+            private final KnnVectorsFormat vectors = VectorsFormat.forWriting(ElementType.FLOAT32, builds, buildCounter);
 
             @Override
             public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
@@ -119,19 +119,19 @@ class GraphMergesIT {
         writer = new IndexWriter(disk, config);
     }
 
-    private GraphMerges merges(GraphBuilds builds, GraphTally tally) {
-        var owner = new GraphMerges.Owner() {
+    private GraphMerges merges(GraphBuilds builds, GraphBuildCounter buildCounter) {
+        var listener = new GraphMerges.Listener() {
             @Override
-            public void ended() {
+            public void onMergeEnded() {
                 ended.incrementAndGet();
             }
 
             @Override
-            public void failed() {
+            public void onWriteFailure() {
                 failed.incrementAndGet();
             }
         };
-        return new GraphMerges(builds, tally, owner, nanos::get);
+        return new GraphMerges(builds, buildCounter, listener, nanos::get);
     }
 
     private void add(int rows) throws IOException {
@@ -149,11 +149,11 @@ class GraphMergesIT {
     }
 
     /** A directory that fails merge writes while {@code full} is set. */
-    private static final class SmallDisk extends FilterDirectory {
+    private static final class FillableDisk extends FilterDirectory {
 
         private volatile boolean full;
 
-        SmallDisk(Directory in) {
+        FillableDisk(Directory in) {
             super(in);
         }
 

@@ -22,13 +22,13 @@ class HnswIndexTest {
     }
 
     @Test
-    void takesItsParameters() {
+    void usesGivenParameters() {
         assertThat(of("HNSW-L2", Map.of("m", 8, "ef_construction", 64, "ef_search", 40, "max_level", 3)))
                 .isEqualTo(new HnswIndex(new GraphSpec(Metric.L2, 8, 64), 40));
     }
 
     @Test
-    void whateverIsAcceptedCanBeBuilt() {
+    void acceptsParametersUpToLuceneLimits() {
         assertThat(of("HNSW-L2", Map.of("m", GraphSpec.M_MAX, "ef_construction", GraphSpec.EF_CONSTRUCTION_MAX))).isNotNull();
         assertThatThrownBy(() -> of("HNSW-L2", Map.of("m", GraphSpec.M_MAX + 1))).hasMessageContaining("m must be");
         assertThatThrownBy(() -> of("HNSW-L2", Map.of("ef_construction", GraphSpec.EF_CONSTRUCTION_MAX + 1))).hasMessageContaining("ef_construction must be");
@@ -36,12 +36,12 @@ class HnswIndexTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"FLAT-L2", "HNSW-L2-SQ8", "hnsw-ip-sq8", "HNSW-L1", "IVF-IP", "DISKANN-L2"})
-    void othersHaveNoGraph(String mode) {
+    void otherModesHaveNoGraph(String mode) {
         assertThat(of(mode, Map.of())).isNull();
     }
 
-    private static @Nullable HnswIndex of(String mode, Map<String, Object> given) {
+    private static @Nullable HnswIndex of(String mode, Map<String, Object> parameters) {
         IndexMode parsed = IndexMode.parse(mode).orElseThrow();
-        return HnswIndex.of(parsed, IndexParameters.of(parsed, given));
+        return HnswIndex.of(parsed, IndexParameters.of(parsed, parameters));
     }
 }

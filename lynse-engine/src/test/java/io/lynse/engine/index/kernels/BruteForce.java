@@ -14,7 +14,7 @@ final class BruteForce {
         for (int i = 0; i < rows.length; i++) scores[i] = (float) score(options.metric(), query, rows[i]);
         int[] best = IntStream.range(0, rows.length)
                 .filter(options.accept()::accepts)
-                .filter(row -> isWanted(scores[row], options))
+                .filter(row -> passesFloor(scores[row], options))
                 .boxed()
                 .sorted((a, b) -> {
                     int byScore = options.metric().compareScores(scores[a], scores[b]);
@@ -32,7 +32,7 @@ final class BruteForce {
         return Distances.of(metric).between(query, row);
     }
 
-    private static boolean isWanted(float score, ScanOptions options) {
+    private static boolean passesFloor(float score, ScanOptions options) {
         double floor = options.floor().score();
         if (Double.isNaN(floor)) return true;
         return options.metric().higherIsBetter() ? score >= floor : score <= floor;

@@ -15,7 +15,7 @@ class DotKernelsTest {
 
     @ParameterizedTest(name = "{0} components")
     @ValueSource(ints = {4, 8, 12, 64, 384, 1032})
-    void addsUpWhatAPlainLoopDoes(int components) {
+    void matchesScalarDotProduct(int components) {
         check(components, new Random(components), false);
     }
 
@@ -44,9 +44,9 @@ class DotKernelsTest {
             }
             int[] one = new int[2 * G];
             int[] four = new int[4 * G];
-            DotKernels.four(memory, G, DotKernels.interleave(queries, 0), four, 0);
+            DotKernels.dotFour(memory, G, DotKernels.interleave(queries, 0), four, 0);
             for (int q = 0; q < 3; q++) {
-                DotKernels.one(memory, G, queries[q], one, G);
+                DotKernels.dotOne(memory, G, queries[q], one, G);
                 for (int row = 0; row < G; row++) {
                     int expected = 0;
                     for (int i = 0; i < components; i++) expected += rows[row][i] * queries[q][i];

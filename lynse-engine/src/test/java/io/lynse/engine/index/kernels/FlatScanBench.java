@@ -62,31 +62,31 @@ final class FlatScanBench {
     public static void main(String[] args) throws IOException {
         Path data = Path.of(args[0]);
         int dimension = Integer.parseInt(args[1]);
-        int copies = Integer.parseInt(args[2]);
+        int repetitions = Integer.parseInt(args[2]);
         int rounds = Integer.parseInt(args[3]);
-        Path folder = Files.createTempDirectory("flat-scan");
-        try (var directory = new MMapDirectory(folder)) {
-            write(directory, read(data.resolve("base.f16"), dimension), copies);
+        Path indexDirectory = Files.createTempDirectory("flat-scan");
+        try (var directory = new MMapDirectory(indexDirectory)) {
+            write(directory, read(data.resolve("base.f16"), dimension), repetitions);
             try (var reader = DirectoryReader.open(directory)) {
                 LeafReader leaf = reader.leaves().getFirst().reader();
                 new FlatScanBench(dimension, read(data.resolve("queries.f16"), dimension)).run(leaf, rounds);
             }
         } finally {
-            try (var files = Files.list(folder)) {
+            try (var files = Files.list(indexDirectory)) {
                 for (Path file : files.toList()) Files.delete(file);
             }
-            Files.delete(folder);
+            Files.delete(indexDirectory);
         }
     }
 
     private void run(LeafReader leaf, int rounds) throws IOException {
         SegmentVectors vectors = SegmentVectors.of(leaf.getFloatVectorValues("v")).orElseThrow();
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         vectors.prepare(() -> false);
-        System.out.printf("%d x %d, cold quantization took %.1f ms%n", vectors.rows(), dimension, (System.nanoTime() - began) / 1e6);
-        MemorySegment codes = vectors.copy().memory();
+        System.out.printf("%d x %d, cold quantization took %.1f ms%n", vectors.rows(), dimension, (System.nanoTime() - startNanos) / 1e6);
+        MemorySegment codes = vectors.quantized().memory();
         MemorySegment large = Arena.global().allocate(256L << 20, 64).fill((byte) 1);
-        var serial = FlatScanner.onOneThread();
+        var serial = FlatScanner.singleThreaded();
         var pool = Executors.newFixedThreadPool(1);
         var parallel = new FlatScanner(pool, 2);
 
@@ -109,7 +109,7 @@ final class FlatScanBench {
             add("batch of " + batch, batch, codes.byteSize(), () -> sink += serial.searchAll(vectors, batch(next, batch), new ScanOptions(Metric.IP, K)).size());
         }
         add("batch of 32, 2 threads", 32, codes.byteSize(), () -> sink += parallel.searchAll(vectors, batch(next, 32), new ScanOptions(Metric.IP, K)).size());
-        add("quantize", 1, codes.byteSize(), () -> Int8Copy.of(vectors, () -> false).close());
+        add("quantize", 1, codes.byteSize(), () -> QuantizedVectors.of(vectors, () -> false).close());
 
         for (int i = 0; i < 15; i++) for (Variant variant : variants.values()) variant.body.run();
         var threads = ManagementFactory.getThreadMXBean();
@@ -139,7 +139,7 @@ final class FlatScanBench {
                 vectors.copyRow(r, row);
                 StoredElements.write(elements, row, dimension, rows, r * rowBytes);
             }
-            ScanKernel kernel = ScanKernels.SIMD.over(elements);
+            ScanKernel kernel = ScanKernels.SIMD.newKernel(elements);
             int block = (96 << 10) / (int) rowBytes & ~3;
             var out = new float[batch][block];
             add(elements.text() + " blocks, batch of " + batch, batch, rows.byteSize(), () -> {
@@ -156,12 +156,12 @@ final class FlatScanBench {
         var counts = new ArrayList<Integer>();
         for (int i = 0; i < 200; i++) {
             var options = new ScanOptions(Metric.IP, K);
-            QueryCodes[] one = {QueryCodes.of(query(i), vectors.copy(), Metric.IP)};
-            var scan = new GroupScan(vectors.copy(), options, one, new short[0][], new float[][] {query(i)});
-            scan.scan(0, vectors.copy().groups());
-            Candidates left = scan.candidates(0);
+            QueryCodes[] one = {QueryCodes.of(query(i), vectors.quantized(), Metric.IP)};
+            var scan = new GroupScan(vectors.quantized(), options, one, new short[0][], new float[][] {query(i)});
+            scan.scan(0, vectors.quantized().groups());
+            Candidates candidates = scan.candidates(0);
             int within = 0;
-            for (int j = 0; j < left.size(); j++) if (left.low(j) <= left.limit()) within++;
+            for (int j = 0; j < candidates.size(); j++) if (candidates.low(j) <= candidates.limit()) within++;
             counts.add(within);
         }
         counts.sort(null);
@@ -221,7 +221,7 @@ final class FlatScanBench {
         return rows;
     }
 
-    private static void write(MMapDirectory directory, List<float[]> rows, int copies) throws IOException {
+    private static void write(MMapDirectory directory, List<float[]> rows, int repetitions) throws IOException {
         var codec = new Lucene104Codec() {
             @Override
             public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
@@ -233,7 +233,7 @@ final class FlatScanBench {
             var field = new KnnFloatVectorField("v", rows.getFirst(), VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT);
             var document = new Document();
             document.add(field);
-            for (int i = 0; i < copies; i++) {
+            for (int i = 0; i < repetitions; i++) {
                 for (float[] row : rows) {
                     // Rotate each repetition, because duplicates would tie and cause extra rescoring.
                     float[] shifted = i == 0 ? row : rotated(row, i);

@@ -45,7 +45,7 @@ class FlatScannerPropertyTest {
 
     @ParameterizedTest(name = "{0} in {1}, seed {2}")
     @MethodSource("cases")
-    void findsWhatBruteForceFinds(Shape shape, ElementType elements, long seed) {
+    void matchesBruteForce(Shape shape, ElementType elements, long seed) {
         var random = new Random(seed * 31 + shape.ordinal());
         int dimension = DIMENSIONS[random.nextInt(DIMENSIONS.length)];
         // Enough rows for the two-pass scan, with a last group of varying size.
@@ -71,7 +71,7 @@ class FlatScannerPropertyTest {
     /** Small segments are never split across threads, so this case uses a large one. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("metrics")
-    void findsWhatBruteForceFindsOnSeveralThreads(Metric metric) {
+    void matchesBruteForceOnSeveralThreads(Metric metric) {
         var random = new Random(SEED);
         int dimension = 48;
         float[][] rows = Shape.UNIT.rows(random, 40_000, dimension);
@@ -134,9 +134,9 @@ class FlatScannerPropertyTest {
         return options;
     }
 
-    private static BitSet live(Random random, int count, double share) {
+    private static BitSet live(Random random, int count, double fraction) {
         var live = new BitSet(count);
-        for (int i = 0; i < count; i++) live.set(i, random.nextDouble() < share);
+        for (int i = 0; i < count; i++) live.set(i, random.nextDouble() < fraction);
         return live;
     }
 
@@ -151,9 +151,9 @@ class FlatScannerPropertyTest {
         return order;
     }
 
-    private static void assertSame(SegmentHits found, SegmentHits expected, String what) {
-        assertThat(found.rows()).as(what).isEqualTo(expected.rows());
+    private static void assertSame(SegmentHits found, SegmentHits expected, String description) {
+        assertThat(found.rows()).as(description).isEqualTo(expected.rows());
         // The scores must be identical, except that -0.0 equals 0.0.
-        assertThat(found.scores()).as(what).usingComparatorWithPrecision(0f).containsExactly(expected.scores());
+        assertThat(found.scores()).as(description).usingComparatorWithPrecision(0f).containsExactly(expected.scores());
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class KernelWarmUpTest {
 
     @Test
-    void runsOneRoundWhenItHasNoTime() {
+    void runsOneRoundWithZeroBudget() {
         KernelWarmUp.Outcome outcome = KernelWarmUp.run(Duration.ZERO, () -> false);
 
         assertThat(outcome.rounds()).isEqualTo(1);
@@ -16,7 +16,7 @@ class KernelWarmUpTest {
     }
 
     @Test
-    void stopsWhenTold() {
+    void stopsWhenCancelled() {
         KernelWarmUp.Outcome outcome = KernelWarmUp.run(Duration.ofHours(1), () -> true);
 
         assertThat(outcome.rounds()).isEqualTo(1);

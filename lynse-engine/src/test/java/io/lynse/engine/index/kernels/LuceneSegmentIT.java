@@ -38,12 +38,12 @@ class LuceneSegmentIT {
     private static final int DIMENSION = 37;
 
     @TempDir
-    private Path folder;
+    private Path indexPath;
 
     @ParameterizedTest(name = "every {0}th document without a vector, compound {1}, graph {2}")
     @CsvSource({"0, false, false", "3, false, false", "0, true, false", "5, true, true"})
-    void findsLiveRowsByTheOrdinalsOfLucene(int gap, boolean compound, boolean graph) throws IOException {
-        try (Directory directory = new MMapDirectory(folder)) {
+    void findsLiveRowsByLuceneOrdinal(int gap, boolean compound, boolean graph) throws IOException {
+        try (Directory directory = new MMapDirectory(indexPath)) {
             write(directory, gap, compound, graph);
             try (var reader = DirectoryReader.open(directory)) {
                 assertThat(reader.leaves()).hasSizeGreaterThan(1);
@@ -53,7 +53,7 @@ class LuceneSegmentIT {
     }
 
     @Test
-    void leavesVectorsThatAreNotMappedToLucene() throws IOException {
+    void doesNotWrapUnmappedVectors() throws IOException {
         try (Directory directory = new ByteBuffersDirectory()) {
             write(directory, 0, false, false);
             try (var reader = DirectoryReader.open(directory)) {
@@ -75,7 +75,7 @@ class LuceneSegmentIT {
                 ScanOptions options = new ScanOptions(metric, 12).accept(live);
                 List<float[]> queries = new ArrayList<>();
                 for (int i = 0; i < 6; i++) queries.add(Shape.gaussian(random, DIMENSION, 1));
-                List<SegmentHits> found = FlatScanner.onOneThread().searchAll(vectors, queries, options);
+                List<SegmentHits> found = FlatScanner.singleThreaded().searchAll(vectors, queries, options);
                 for (int i = 0; i < queries.size(); i++) {
                     SegmentHits expected = BruteForce.search(rows, queries.get(i), options);
                     assertThat(found.get(i).rows()).as(metric.name()).isEqualTo(expected.rows());

@@ -37,12 +37,12 @@ class ScanKernelTest {
             var rows = new float[ROWS][];
             for (int r = 0; r < ROWS; r++) {
                 rows[r] = gaussian(random, dimension);
-                long at = from + (long) r * dimension * elements.bytes();
-                StoredElements.write(elements, rows[r], dimension, memory, at);
-                StoredElements.read(elements, memory, at, rows[r], dimension); // Read back the rounded values.
+                long offset = from + (long) r * dimension * elements.bytes();
+                StoredElements.write(elements, rows[r], dimension, memory, offset);
+                StoredElements.read(elements, memory, offset, rows[r], dimension); // Read back the rounded values.
             }
             for (ScanKernels kernels : ScanKernels.values()) {
-                ScanKernel kernel = kernels.over(elements);
+                ScanKernel kernel = kernels.newKernel(elements);
                 for (int queryCount : new int[] {1, 2, 3}) {
                     float[][] queries = IntStream.range(0, queryCount).mapToObj(q -> gaussian(random, dimension)).toArray(float[][]::new);
                     check(kernel, memory, from, rows, queries);
@@ -77,13 +77,13 @@ class ScanKernelTest {
     /** Otherwise, a row's position could decide a tie. */
     @ParameterizedTest(name = "dimension {0} in {1}")
     @MethodSource("kernels")
-    void equalRowsGetEqualResultsWhereverTheyLie(int dimension, ElementType elements) {
+    void equalRowsGetEqualResultsAtAnyPosition(int dimension, ElementType elements) {
         var random = new Random(dimension);
         float[] row = gaussian(random, dimension);
         float[] query = gaussian(random, dimension);
         MemorySegment rows = MemorySegment.ofArray(new byte[ROWS * dimension * elements.bytes()]);
         for (int r = 0; r < ROWS; r++) StoredElements.write(elements, row, dimension, rows, (long) r * dimension * elements.bytes());
-        ScanKernel kernel = ScanKernels.SIMD.over(elements);
+        ScanKernel kernel = ScanKernels.SIMD.newKernel(elements);
         for (float[][] queries : new float[][][] {{query}, {query, query}, {query, query, query}}) {
             var products = new float[queries.length][ROWS];
             var squares = new float[queries.length][ROWS];
@@ -95,7 +95,7 @@ class ScanKernelTest {
     }
 
     @Test
-    void theVectorApiIsUsedWhereItIs() {
+    void usesVectorApiWhenAvailable() {
         assertThat(ScanKernels.best()).isEqualTo(ScanKernels.SIMD);
     }
 

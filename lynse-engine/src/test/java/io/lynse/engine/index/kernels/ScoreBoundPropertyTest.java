@@ -25,45 +25,45 @@ class ScoreBoundPropertyTest {
                     int target = random.nextInt(rows.length);
                     float[] query = switch (i % 4) {
                         // With the row's quantization error as the query, Cauchy-Schwarz holds with equality.
-                        case 0 -> loss(segment.copy(), rows[target], target);
-                        case 1 -> plus(rows[target], loss(segment.copy(), rows[target], target));
+                        case 0 -> loss(segment.quantized(), rows[target], target);
+                        case 1 -> plus(rows[target], loss(segment.quantized(), rows[target], target));
                         case 2 -> rows[target].clone();
                         default -> shape.row(random, dimension, i);
                     };
-                    for (Metric metric : METRICS) check(shape, metric, segment.copy(), rows, query);
+                    for (Metric metric : METRICS) check(shape, metric, segment.quantized(), rows, query);
                 }
             }
         }
     }
 
-    private static void check(Shape shape, Metric metric, Int8Copy copy, float[][] rows, float[] query) {
-        QueryCodes codes = QueryCodes.of(query, copy, metric);
-        ScoreBound bound = ScoreBound.of(metric, copy, codes, query);
+    private static void check(Shape shape, Metric metric, QuantizedVectors quantized, float[][] rows, float[] query) {
+        QueryCodes codes = QueryCodes.of(query, quantized, metric);
+        ScoreBound bound = ScoreBound.of(metric, quantized, codes, query);
         var dots = new int[Lanes.GROUP_ROWS];
         for (int row = 0; row < rows.length; row++) {
             int group = row / Lanes.GROUP_ROWS;
             int lane = row % Lanes.GROUP_ROWS;
-            DotKernels.one(copy.memory(), copy.group(group), codes.codes(), dots, 0);
-            bound.bound(dots[lane], copy.statistics(group), lane);
+            DotKernels.dotOne(quantized.memory(), quantized.groupOffset(group), codes.codes(), dots, 0);
+            bound.computeBounds(dots[lane], quantized.statisticsOffset(group), lane);
             double exact = BruteForce.score(metric, query, rows[row]);
-            double badness = metric.higherIsBetter() ? -exact : exact;
-            String what = "%s %s %d-d row %d: %s in [%s, %s]".formatted(shape, metric, query.length, row, badness, bound.low, bound.high);
-            assertThat(bound.low <= badness && badness <= bound.high).as(what).isTrue();
-            bound.limit(badness);
-            assertThat(bound.reachable(dots, 0, copy.statistics(group)) >>> lane & 1).as("not excluded at its own score: " + what).isEqualTo(1);
+            double key = metric.higherIsBetter() ? -exact : exact;
+            String description = "%s %s %d-d row %d: %s in [%s, %s]".formatted(shape, metric, query.length, row, key, bound.low, bound.high);
+            assertThat(bound.low <= key && key <= bound.high).as(description).isTrue();
+            bound.setLimit(key);
+            assertThat(bound.candidateMask(dots, 0, quantized.statisticsOffset(group)) >>> lane & 1).as("not excluded at its own score: " + description).isEqualTo(1);
         }
     }
 
-    private static float[] loss(Int8Copy copy, float[] row, int at) {
-        int group = at / Lanes.GROUP_ROWS;
-        int i = at % Lanes.GROUP_ROWS;
+    private static float[] loss(QuantizedVectors quantized, float[] row, int ordinal) {
+        int group = ordinal / Lanes.GROUP_ROWS;
+        int i = ordinal % Lanes.GROUP_ROWS;
         int half = Lanes.GROUP_ROWS / 2;
         int lane = i < half ? 2 * i : 2 * (i - half) + 1;
-        float scale = copy.memory().get(Int8Copy.FLOAT, copy.statistics(group) + Int8Copy.SCALE + 4L * i);
+        float scale = quantized.memory().get(QuantizedVectors.FLOAT, quantized.statisticsOffset(group) + QuantizedVectors.SCALE + 4L * i);
         var loss = new float[row.length];
         for (int j = 0; j < row.length; j++) {
-            byte code = copy.memory().get(java.lang.foreign.ValueLayout.JAVA_BYTE, copy.group(group) + (long) j * Lanes.GROUP_ROWS + lane);
-            double value = (double) row[j] - copy.mean()[j] - (double) scale * code;
+            byte code = quantized.memory().get(java.lang.foreign.ValueLayout.JAVA_BYTE, quantized.groupOffset(group) + (long) j * Lanes.GROUP_ROWS + lane);
+            double value = (double) row[j] - quantized.mean()[j] - (double) scale * code;
             loss[j] = (float) Math.clamp(value, -Float.MAX_VALUE, Float.MAX_VALUE);
         }
         return loss;

@@ -47,7 +47,7 @@ class WithoutFmaIT {
     }
 
     public static void main(String[] arguments) {
-        ChildJvm.endsWithin(Duration.ofMinutes(10), () -> {
+        ChildJvm.runWithTimeout(Duration.ofMinutes(10), () -> {
             // (1 + e)(1 - e) - 1 is -e^2 if fused, and 0 if the product is rounded.
             FloatVector floats = FloatVector.broadcast(Lanes.FLOATS, 1);
             assertThat(MultiplyAdd.of(floats.add(0x1p-20f), floats.sub(0x1p-20f), floats.neg()).lane(0)).isZero();
@@ -56,7 +56,7 @@ class WithoutFmaIT {
             for (int dimension : new int[] {1, 17, 64, 384, 1000}) {
                 for (ElementType elements : ElementType.values()) {
                     new ScanKernelTest().bothKernelsStayWithinTheErrorBound(dimension, elements);
-                    new ScanKernelTest().equalRowsGetEqualResultsWhereverTheyLie(dimension, elements);
+                    new ScanKernelTest().equalRowsGetEqualResultsAtAnyPosition(dimension, elements);
                 }
             }
         });

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class WorkersTest {
 
     @Test
-    void theCallerDoesAllWhereTheExecutorRefuses() {
+    void callerDoesAllWorkIfExecutorRejects() {
         var runs = new AtomicInteger();
 
         Workers.run(
@@ -28,7 +28,7 @@ class WorkersTest {
     }
 
     @Test
-    void nobodyWaitsForATurnThatHasNotBegun() {
+    void doesNotWaitForUnstartedHelpers() {
         List<Runnable> queue = new ArrayList<>();
         var runs = new AtomicInteger();
 
@@ -39,7 +39,7 @@ class WorkersTest {
     }
 
     @Test
-    void returnsWhenEveryTurnThatBeganHasEnded() throws InterruptedException {
+    void waitsForStartedHelpers() throws InterruptedException {
         var begun = new CountDownLatch(2);
         var ended = new AtomicInteger();
         try (var executor = Executors.newFixedThreadPool(1)) {
@@ -53,7 +53,7 @@ class WorkersTest {
     }
 
     @Test
-    void aFailureOfAnyTurnIsTheCallers() {
+    void propagatesHelperFailureToCaller() {
         var begun = new CountDownLatch(2);
         try (var executor = Executors.newFixedThreadPool(1)) {
             Thread caller = Thread.currentThread();

@@ -74,28 +74,28 @@ public final class RaftInbound extends RaftExchangeGrpc.RaftExchangeImplBase {
         }
         try {
             Q request = SharedPortRpc.unwrap(parser, in);
-            requireMeant(running, header.apply(request));
+            requireAddressedToSelf(running, header.apply(request));
             handler.apply(running, request).whenComplete((reply, failure) -> {
                 if (failure != null) {
-                    out.onError(later(failure));
+                    out.onError(unavailable(failure));
                 } else {
                     out.onNext(SharedPortRpc.wrap(reply));
                     out.onCompleted();
                 }
             });
         } catch (IOException | RuntimeException failed) {
-            out.onError(later(failed));
+            out.onError(unavailable(failed));
         }
     }
 
     /** Rejects a message that is addressed to another node id, which Ratis does not check. Otherwise a new disk at an owner's address would vote and acknowledge as the previous owner, and committed entries might no longer be on a quorum. */
-    private static void requireMeant(RaftServer running, RaftRpcRequestProto header) throws IOException {
-        String meant = header.getReplyId().toStringUtf8();
-        if (!meant.equals(running.getId().toString())) throw new IOException("this is node " + running.getId() + ", not " + meant);
+    private static void requireAddressedToSelf(RaftServer running, RaftRpcRequestProto header) throws IOException {
+        String addressee = header.getReplyId().toStringUtf8();
+        if (!addressee.equals(running.getId().toString())) throw new IOException("this is node " + running.getId() + ", not " + addressee);
     }
 
     /** Maps every failure (not ready, paused, unknown group) to UNAVAILABLE, which makes the sender retry. */
-    private static StatusRuntimeException later(Throwable failure) {
+    private static StatusRuntimeException unavailable(Throwable failure) {
         Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return Status.UNAVAILABLE.withDescription(cause.toString()).asRuntimeException();
     }

@@ -44,7 +44,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     /** Multiplies the timeout for snapshot chunks. Each chunk is written and fsynced, and the last one makes the follower reload its state. */
-    private static final int SNAPSHOT_PATIENCE = 10;
+    private static final int SNAPSHOT_TIMEOUT_FACTOR = 10;
 
     private final SharedPortRpc type;
     private final SharedPortRpc.Link link;
@@ -85,7 +85,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     public void addRaftPeers(Collection<RaftPeer> configured) {
         for (RaftPeer peer : configured) {
             String before = addresses.put(peer.getId(), peer.getAddress());
-            if (before != null && !before.equals(peer.getAddress())) link.lines().drop(before);
+            if (before != null && !before.equals(peer.getAddress())) link.channels().drop(before);
         }
     }
 
@@ -106,7 +106,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto chunk) throws IOException {
         return call(
-                chunk.getServerRequest(), chunk, timeoutMillis * SNAPSHOT_PATIENCE, RaftExchangeBlockingStub::installSnapshot,
+                chunk.getServerRequest(), chunk, timeoutMillis * SNAPSHOT_TIMEOUT_FACTOR, RaftExchangeBlockingStub::installSnapshot,
                 InstallSnapshotReplyProto.parser());
     }
 
@@ -134,7 +134,7 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     private ManagedChannel channelTo(RaftRpcRequestProto header) throws IOException {
         String address = addresses.get(RaftPeerId.valueOf(header.getReplyId()));
         if (address == null) throw new Unreachable("no address is known for metadata owner " + header.getReplyId().toStringUtf8());
-        return link.lines().to(address);
+        return link.channels().channelTo(address);
     }
 
     private <R> R call(
@@ -155,27 +155,27 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
 
     private <R> CompletableFuture<R> callAsync(RaftRpcRequestProto header, MessageLite request, AsyncMethod method, Parser<R> parser) throws IOException {
         ManagedChannel channel = channelTo(header);
-        var answer = new CompletableFuture<R>();
+        var future = new CompletableFuture<R>();
         var stub = RaftExchangeGrpc.newStub(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
         method.apply(stub, SharedPortRpc.wrap(request), new StreamObserver<>() {
             @Override
             public void onNext(RaftMessage reply) {
                 try {
-                    answer.complete(SharedPortRpc.unwrap(parser, reply));
-                } catch (InvalidProtocolBufferException damaged) {
-                    answer.completeExceptionally(damaged);
+                    future.complete(SharedPortRpc.unwrap(parser, reply));
+                } catch (InvalidProtocolBufferException malformed) {
+                    future.completeExceptionally(malformed);
                 }
             }
 
             @Override
             public void onError(Throwable failed) {
-                answer.completeExceptionally(failed instanceof StatusRuntimeException status ? failure(channel, status) : failed);
+                future.completeExceptionally(failed instanceof StatusRuntimeException status ? failure(channel, status) : failed);
             }
 
             @Override
             public void onCompleted() {}
         });
-        return answer;
+        return future;
     }
 
     /** Converts a gRPC failure. The log appender stops on InterruptedIOException and retries after any other IOException. The channel's backoff is reset, because it could otherwise delay reconnecting to a restarted owner by up to two minutes. */

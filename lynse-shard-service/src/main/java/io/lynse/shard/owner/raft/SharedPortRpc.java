@@ -15,7 +15,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/** An Apache Ratis transport that shares the node's existing gRPC server. {@link RaftInbound} is a service of that server, and {@link RaftOutbound} calls through {@link OwnerLines}. Ratis instantiates a transport by class name, so its dependencies are passed in the Ratis parameters. */
+/** An Apache Ratis transport that shares the node's existing gRPC server. {@link RaftInbound} is a service of that server, and {@link RaftOutbound} calls through {@link OwnerChannels}. Ratis instantiates a transport by class name, so its dependencies are passed in the Ratis parameters. */
 public final class SharedPortRpc implements RpcType {
 
     private static final String LINK = "lynse.raft.link";
@@ -23,9 +23,9 @@ public final class SharedPortRpc implements RpcType {
     /**
      * The node's objects that the transport needs.
      *
-     * @param lines closed by the node after Raft has stopped
+     * @param channels closed by the node after Raft has stopped
      */
-    public record Link(RaftInbound inbound, OwnerLines lines, Followers followers) {
+    public record Link(RaftInbound inbound, OwnerChannels channels, CommitNotifier commitNotifier) {
         public Parameters asParameters() {
             var parameters = new Parameters();
             parameters.put(LINK, this, Link.class);
@@ -55,7 +55,7 @@ public final class SharedPortRpc implements RpcType {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                 LogAppender appender = LogAppender.newLogAppenderDefault(server, leader, follower);
-                link.followers().add(appender);
+                link.commitNotifier().add(appender);
                 return appender;
             }
         };

@@ -1,0 +1,65 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.health.MonitorScheduler;
+import io.lynse.coordinator.lease.LeaseCore;
+import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.peer.CoordinatorKeys;
+import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.http.app.HttpApi;
+import io.lynse.http.app.HttpApiSettings;
+import io.lynse.http.tls.Tls;
+import io.lynse.metadata.LeaseImage;
+import java.util.UUID;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures leader election and communication between coordinators. */
+@Configuration(proxyBeanMethods = false)
+class CoordinatorPeering {
+
+    @Bean(initMethod = "start")
+    LeaseController leaseKeeper(MetadataAuthority authority, StateFile cache, CoordinatorSettings settings) {
+        var self = new LeaseImage.Holder(settings.coordinatorId(), UUID.randomUUID().toString());
+        LeaseImage.Holder predecessor = cache.recordHolder(self.incarnation()).map(previous -> new LeaseImage.Holder(settings.coordinatorId(), previous)).orElse(null);
+        return new LeaseController(authority, self, predecessor, settings.coordinatorUri(), LeaseCore.Settings.of(settings.lease()));
+    }
+
+    @Bean
+    LeaseReleaseLifecycle leaseReturn(LeaseController lease) {
+        return new LeaseReleaseLifecycle(lease);
+    }
+
+    @Bean
+    CoordinatorKeys coordinatorKeys(CoordinatorSettings settings, HttpApiSettings http) {
+        return new CoordinatorKeys(http.apiKey(), settings.shardKeys());
+    }
+
+    @Bean
+    HttpPeers peers(CoordinatorSettings settings, LeaseController lease, CoordinatorKeys keys, Tls tls) {
+        return new HttpPeers(settings.coordinatorUri(), lease::status, keys, tls);
+    }
+
+    @Bean
+    PeerController peerController(MonitorScheduler heartbeat, CoordinatorKeys keys) {
+        return new PeerController(heartbeat, keys);
+    }
+
+    /** Runs after the API's filters, so that a request is forwarded only after its API key and size are checked. */
+    @Bean
+    FilterRegistrationBean<ForwardFilter> forwardFilter(LeaseController lease, MetadataAuthority authority, CoordinatorSettings settings, HttpApiSettings http, Tls tls) {
+        var registration = new FilterRegistrationBean<>(new ForwardFilter(lease, authority, settings.coordinatorUri(), http.requestTimeout(), tls.context()));
+        registration.setOrder(HttpApi.FILTERS_END);
+        registration.addUrlPatterns("/*");
+        return registration;
+    }
+
+    @Bean
+    LeaderCommands ledCommands(MetadataAuthority authority, LeaseController lease) {
+        return new LeaderCommands(authority, lease);
+    }
+}

@@ -1,0 +1,22 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.config.ConfigException;
+import org.springframework.boot.web.server.PortInUseException;
+
+/** Turns a startup failure into one line that names the port, file or flag, and says what to do. */
+final class CoordinatorStartupFailure {
+
+    private CoordinatorStartupFailure() {}
+
+    static String explain(Throwable failed) {
+        Throwable rootCause = failed;
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConfigException invalid) return invalid.getMessage();
+            if (cause instanceof PortInUseException inUse) {
+                return "port " + inUse.getPort() + " (HTTP) is in use; stop the process that uses it, or choose another port with --port";
+            }
+            rootCause = cause;
+        }
+        return rootCause.getMessage() == null ? rootCause.toString() : rootCause.getMessage();
+    }
+}

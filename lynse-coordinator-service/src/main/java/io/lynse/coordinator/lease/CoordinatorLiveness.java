@@ -1,0 +1,126 @@
+package io.lynse.coordinator.lease;
+
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.CoordinatorImage;
+import io.lynse.metadata.LeaseEpoch;
+import io.lynse.metadata.LeaseImage;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which coordinators are alive, on this coordinator's monotonic clock.
+ *
+ * <p>A coordinator is alive if it has sent a heartbeat within one lease duration. A heartbeat is an announcement or a lease renewal, so the leader does not need to announce itself as well.
+ *
+ * <p>Times are {@link System#nanoTime} values. Not thread-safe.
+ */
+final class CoordinatorLiveness {
+
+    /** A coordinator is removed from the metadata after this many lease durations without a heartbeat. If it returns, it announces itself again. */
+    private static final int RETIRE_AFTER_LEASES = 10;
+
+    private record HeartbeatCounters(long announcements, LeaseEpoch leaseEpoch, long renewals) {}
+
+    private record Tracked(CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAt) {}
+
+    private final long leaseNanos;
+    private final LeaseImage.Holder self;
+    private final LeaseImage.@Nullable Holder predecessor;
+    private Map<LeaseImage.Holder, Tracked> tracked = new LinkedHashMap<>(); // in registration order
+    private @Nullable Long announcedAt;
+
+    /**
+     * Creates the tracker.
+     *
+     * @param predecessor a process known to be dead, or null if there is none
+     */
+    CoordinatorLiveness(Duration lease, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor) {
+        leaseNanos = lease.toNanos();
+        this.self = self;
+        this.predecessor = predecessor;
+    }
+
+    /** Records the heartbeats in a watched image or a proposal result. */
+    void observe(ClusterImage image, long now) {
+        var next = new LinkedHashMap<LeaseImage.Holder, Tracked>();
+        image.coordinators().forEach((process, coordinator) -> {
+            Tracked before = tracked.get(process);
+            HeartbeatCounters counters = countersOf(coordinator, image.lease(), before);
+            next.put(process, new Tracked(coordinator, counters, before != null && before.counters.equals(counters) ? before.lastHeartbeatAt : now));
+        });
+        tracked = next;
+    }
+
+    private static HeartbeatCounters countersOf(CoordinatorImage coordinator, LeaseImage lease, @Nullable Tracked before) {
+        if (coordinator.process().equals(lease.holder())) return new HeartbeatCounters(coordinator.announcements(), lease.epoch(), lease.renewals());
+        // Keep the old lease counters, so that losing the lease does not count as a heartbeat.
+        return before == null ? new HeartbeatCounters(coordinator.announcements(), LeaseEpoch.NONE, 0)
+                : new HeartbeatCounters(coordinator.announcements(), before.counters.leaseEpoch, before.counters.renewals);
+    }
+
+    /** Returns a coordinator's registration, whether or not it is alive. */
+    Optional<CoordinatorImage> registration(LeaseImage.Holder process) {
+        return Optional.ofNullable(tracked.get(process)).map(Tracked::coordinator);
+    }
+
+    /** Returns the other live coordinators. */
+    List<CoordinatorImage> others(long now) {
+        return tracked.values().stream().filter(other -> isOther(other) && isAlive(other, now)).map(Tracked::coordinator).toList();
+    }
+
+    /** Returns a live process with the same id that registered earlier. Only that process may become the leader. */
+    Optional<CoordinatorImage> olderDuplicate(long now) {
+        for (Tracked entry : tracked.values()) {
+            if (!isOther(entry)) return Optional.empty();
+            if (entry.coordinator.process().coordinator().equals(self.coordinator()) && isAlive(entry, now)) return Optional.of(entry.coordinator);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether this coordinator is registered, which it must be to become the leader. */
+    boolean isRegistered() {
+        return tracked.containsKey(self);
+    }
+
+    /**
+     * Returns whether an announcement is due, and if so records it as sent.
+     *
+     * @param isLeader whether this coordinator is the leader, whose renewals serve as heartbeats
+     */
+    boolean tryAnnounce(long now, boolean isLeader) {
+        if (isRegistered() && isLeader) return false;
+        if (announcedAt != null && now - announcedAt < leaseNanos / 3) return false;
+        announcedAt = now;
+        return true;
+    }
+
+    /** Returns a command that removes one coordinator that is dead or has long been inactive, if there is one. */
+    Optional<Command> retireInactiveCommand(long now) {
+        return tracked.values().stream()
+                .filter(other -> isOther(other) && (isPredecessor(other) || now - other.lastHeartbeatAt >= RETIRE_AFTER_LEASES * leaseNanos))
+                .findFirst()
+                .map(other -> new Command.RetireCoordinator(other.coordinator.process(), other.coordinator.announcements()));
+    }
+
+    /** Returns the command that deregisters this coordinator, if it is registered. */
+    Optional<Command> retireSelfCommand() {
+        return Optional.ofNullable(tracked.get(self)).map(me -> new Command.RetireCoordinator(self, me.coordinator.announcements()));
+    }
+
+    private boolean isOther(Tracked entry) {
+        return !entry.coordinator.process().equals(self);
+    }
+
+    private boolean isPredecessor(Tracked entry) {
+        return entry.coordinator.process().equals(predecessor);
+    }
+
+    private boolean isAlive(Tracked entry, long now) {
+        return !isPredecessor(entry) && now - entry.lastHeartbeatAt < leaseNanos;
+    }
+}

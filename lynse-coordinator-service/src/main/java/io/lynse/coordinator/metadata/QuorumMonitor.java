@@ -1,0 +1,117 @@
+package io.lynse.coordinator.metadata;
+
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.shardclient.OwnerClient;
+import io.lynse.model.RaftRole;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the membership and health of the metadata owners.
+ *
+ * <p>It polls them once per second, and more often while they have no quorum, because a promotion may be waiting for their election. If no known owner is healthy, it queries all other nodes too.
+ */
+final class QuorumMonitor implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(QuorumMonitor.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration NO_QUORUM_POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+
+    private final String clusterId;
+    private final Supplier<Set<NodeAddress>> nodes;
+    private final Function<NodeAddress, OwnerClient> clients;
+    private final Thread thread;
+    private volatile QuorumHealth health;
+    private volatile @Nullable NodeAddress followed;
+    private volatile boolean closed;
+
+    /**
+     * Starts polling.
+     *
+     * @param owners the known owners, which are assumed healthy until the first poll
+     * @param nodes supplies every node that could be an owner
+     */
+    QuorumMonitor(String clusterId, List<NodeAddress> owners, Supplier<Set<NodeAddress>> nodes, Function<NodeAddress, OwnerClient> clients) {
+        this.clusterId = clusterId;
+        this.nodes = nodes;
+        this.clients = clients;
+        this.health = new QuorumHealth(owners.stream().map(owner -> new QuorumHealth.Owner(owner, null, RaftRole.NONE, 0, 0, null, false)).toList(), null);
+        this.thread = Thread.ofVirtual().name("metadata-owners").start(this::run);
+    }
+
+    QuorumHealth health() {
+        return new QuorumHealth(health.owners(), followed);
+    }
+
+    /** Records the owner that is being followed, or null if there is none. */
+    void setFollowed(@Nullable NodeAddress owner) {
+        followed = owner;
+    }
+
+    @Nullable NodeAddress followed() {
+        return followed;
+    }
+
+    /** Triggers an immediate poll, because a call to an owner failed. */
+    void pollNow() {
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                poll();
+            } catch (RuntimeException unexpected) {
+                log.atError().setCause(unexpected).log("unexpected error in metadata quorum monitor");
+            }
+            LockSupport.parkNanos(this, (health.hasQuorum() ? POLL_INTERVAL : NO_QUORUM_POLL_INTERVAL).toNanos());
+        }
+    }
+
+    private void poll() {
+        QuorumHealth before = health;
+        Set<NodeAddress> candidates = nodes.get();
+        OwnerSurvey survey = OwnerSurvey.of(before.addresses(), clients, CALL_TIMEOUT);
+        QuorumHealth now = QuorumHealth.of(survey, before.addresses(), candidates, clusterId, null);
+        if (!now.hasQuorum()) {
+            health = now; // publish now, so that waiting requests need not wait for the wider search
+            var all = new LinkedHashSet<>(before.addresses());
+            all.addAll(candidates);
+            now = QuorumHealth.of(OwnerSurvey.of(all, clients, CALL_TIMEOUT), before.addresses(), candidates, clusterId, null);
+        }
+        if (closed) return;
+        health = now;
+        logChanges(before, now);
+    }
+
+    private static void logChanges(QuorumHealth before, QuorumHealth now) {
+        if (!now.hasSameOwners(before)) log.atWarn().addKeyValue("owners", now.addresses()).log("metadata owners changed");
+        if (before.hasQuorum() && !now.hasQuorum()) log.atError().addKeyValue("reason", now.noQuorumMessage()).log("metadata quorum lost");
+        if (!before.hasQuorum() && now.hasQuorum()) log.atInfo().addKeyValue("owners", now.addresses()).log("metadata quorum restored");
+        for (QuorumHealth.Owner owner : now.owners()) {
+            boolean wasHealthy = before.owners().stream().noneMatch(known -> known.address().equals(owner.address()) && !known.isHealthy());
+            if (wasHealthy && !owner.isHealthy()) log.atWarn().addKeyValue("owner", owner.address()).addKeyValue("reason", owner.error()).log("metadata owner is unhealthy");
+            if (!wasHealthy && owner.isHealthy()) log.atInfo().addKeyValue("owner", owner.address()).log("metadata owner is healthy again");
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

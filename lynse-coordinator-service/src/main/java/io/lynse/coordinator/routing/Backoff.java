@@ -1,0 +1,30 @@
+package io.lynse.coordinator.routing;
+
+import io.lynse.error.LynseError;
+import io.lynse.model.Epoch;
+import java.time.Duration;
+
+/** Computes how long one request waits before its next attempt, unless a newer image arrives first. The backoff starts short after NotPrimary, because a new primary learns of its promotion within milliseconds. Not thread-safe. */
+final class Backoff {
+
+    static final Duration MAX_DELAY = Duration.ofMillis(100);
+
+    private static final Duration MIN_DELAY = Duration.ofMillis(10);
+
+    private Duration next = MIN_DELAY;
+    private Epoch lastEpoch = Epoch.NONE;
+
+    /**
+     * Returns the next delay.
+     *
+     * @param failure the error of the last attempt, which was made in {@code epoch}
+     */
+    Duration nextDelay(LynseError failure, Epoch epoch) {
+        if (!epoch.equals(lastEpoch)) next = MIN_DELAY; // the primary has changed
+        lastEpoch = epoch;
+        if (!(failure instanceof LynseError.NotPrimary)) return MAX_DELAY;
+        Duration delay = next;
+        next = delay.compareTo(MAX_DELAY.dividedBy(2)) > 0 ? MAX_DELAY : delay.multipliedBy(2);
+        return delay;
+    }
+}

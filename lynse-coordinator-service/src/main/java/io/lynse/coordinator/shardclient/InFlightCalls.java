@@ -1,0 +1,69 @@
+package io.lynse.coordinator.shardclient;
+
+import io.grpc.Context;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Tracks in-flight calls, so that they can be cancelled when no response will come. A hung process keeps its connections open, so its calls would not fail by themselves. Thread-safe. */
+public final class InFlightCalls {
+
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
+
+    /** One in-flight call, compared by identity. */
+    private static final class InFlight {
+        private final Call call;
+        private final long startNanos = System.nanoTime();
+        private final Context.CancellableContext context = Context.current().withCancellation();
+
+        InFlight(Call call) {
+            this.call = call;
+        }
+    }
+
+    /**
+     * Describes a call.
+     *
+     * @param transport the transport of the call
+     * @param replaceable whether another node could serve the call, as for most reads
+     */
+    public record Call(GroupFence fence, String uri, Transport transport, boolean replaceable) {}
+
+    /**
+     * Runs the work in a cancellable context. If it is cancelled, its calls fail as if the connection had broken.
+     *
+     * @param shouldCancel checked once after the call is registered, so that a {@link #cancelIf} just before registration is not missed
+     */
+    public <T> T run(Call call, Predicate<Call> shouldCancel, Supplier<T> work) {
+        var entry = new InFlight(call);
+        Context previous = entry.context.attach();
+        inFlight.add(entry);
+        try {
+            if (shouldCancel.test(call)) throw new LynseException(new LynseError.Unavailable(call.uri() + " was not called, because it is unresponsive or no longer the right target", RETRY_AFTER));
+            return work.get();
+        } finally {
+            inFlight.remove(entry);
+            entry.context.detachAndCancel(previous, null);
+        }
+    }
+
+    /** Returns the addresses of the nodes that have a call in flight for at least this long. */
+    public Set<String> nodesWithCallsOlderThan(Duration time) {
+        long since = System.nanoTime() - time.toNanos();
+        return inFlight.stream().filter(entry -> entry.startNanos - since <= 0).map(entry -> entry.call.uri()).collect(Collectors.toSet());
+    }
+
+    /** Cancels the calls that match. */
+    public void cancelIf(Predicate<Call> shouldCancel) {
+        for (InFlight entry : inFlight) {
+            if (shouldCancel.test(entry.call)) entry.context.cancel(null);
+        }
+    }
+}

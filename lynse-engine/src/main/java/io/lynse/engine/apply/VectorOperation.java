@@ -1,0 +1,108 @@
+package io.lynse.engine.apply;
+
+import io.lynse.error.LynseError;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.Ids;
+import io.lynse.model.IndexMode;
+import io.lynse.model.IndexParameters;
+import io.lynse.model.RowBatch;
+import io.lynse.storage.entry.Operation;
+import org.jspecify.annotations.Nullable;
+
+/** A decoded log entry that has passed all validation that needs no state. */
+public sealed interface VectorOperation extends Operation {
+
+    record CreateDatabase(String database) implements VectorOperation {}
+
+    /** @param idLimit the exclusive upper bound of the collection ids that existed when the drop was decided. Newer collections are kept, and so is their database. */
+    record DropDatabase(String database, long idLimit) implements VectorOperation {}
+
+    /** @param id the collection id, or null to let the catalog assign the next one */
+    record CreateCollection(@Nullable CollectionId id, CollectionName name, CollectionSpec spec, @Nullable IndexMode mode, IndexParameters parameters) implements VectorOperation {}
+
+    record DropCollection(CollectionId id) implements VectorOperation {}
+
+    /**
+     * @param description the new description, or null to keep the current one
+     * @param index the new index, or null to keep the current one
+     */
+    record UpdateCollection(CollectionId id, @Nullable String description, @Nullable IndexChange index) implements VectorOperation {}
+
+    /** @param mode the index mode, or null for no index */
+    record IndexChange(@Nullable IndexMode mode, IndexParameters parameters, boolean evenIfEmpty) {}
+
+    /** @param clock the clock value for the order stamps of new rows */
+    record WriteRows(CollectionId id, RowBatch batch, long clock) implements VectorOperation {}
+
+    record MarkRows(CollectionId id, Ids ids, boolean deleted) implements VectorOperation {}
+
+    record Compact(CollectionId id) implements VectorOperation {}
+
+    /**
+     * Changes no data, but records its write id in the deduplication table.
+     *
+     * @param ids the ids assigned to the request's rows, or null if the request supplies them
+     */
+    record ClaimKey(Ids.@Nullable Range ids) implements VectorOperation {}
+
+    /** Changes no data. Each member computes the checksum of its rows when it applies this entry. */
+    record ComputeChecksum() implements VectorOperation {}
+
+    /** A payload that cannot be decoded. This node never appends one. If it arrives through replication, it changes nothing on any member. */
+    record Malformed(LynseError error) implements VectorOperation {}
+
+    /** Returns the entry that {@link EntryDecoder} decoded. */
+    static VectorOperation of(Operation operation) {
+        return (VectorOperation) operation;
+    }
+
+    @Override
+    default @Nullable LynseError invalidReason() {
+        return this instanceof Malformed(var error) ? error : null;
+    }
+
+    @Override
+    default @Nullable CollectionId targetCollection() {
+        return switch (this) {
+            case WriteRows rows -> rows.id();
+            case MarkRows rows -> rows.id();
+            case Compact compact -> compact.id();
+            default -> null;
+        };
+    }
+
+    @Override
+    default boolean needsDiskSpace() {
+        return switch (this) {
+            case WriteRows _, CreateDatabase _, CreateCollection _ -> true;
+            case UpdateCollection update -> update.index() != null && update.index().mode() != null;
+            // These entries free space, immediately or later.
+            case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
+            // A claim precedes a write, which is checked separately.
+            case ClaimKey _ -> false;
+            case ComputeChecksum _, Malformed _ -> false;
+        };
+    }
+
+    @Override
+    default boolean dropsCollections() {
+        return this instanceof DropCollection || this instanceof DropDatabase;
+    }
+
+    @Override
+    default boolean requestsChecksum() {
+        return this instanceof ComputeChecksum;
+    }
+
+    @Override
+    default long orderStamp() {
+        return this instanceof WriteRows rows ? rows.clock() : 0;
+    }
+
+    @Override
+    default @Nullable Ids suppliedIds() {
+        return this instanceof WriteRows rows ? rows.batch().ids() : null;
+    }
+}

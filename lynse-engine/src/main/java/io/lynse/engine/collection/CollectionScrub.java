@@ -1,0 +1,68 @@
+package io.lynse.engine.collection;
+
+import io.lynse.engine.memtable.LuceneSegment;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.SegmentSet;
+import io.lynse.model.ElementType;
+import io.lynse.storage.dataset.ScrubRateLimiter;
+import java.io.IOException;
+import org.apache.lucene.codecs.CodecUtil;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.store.ChecksumIndexInput;
+import org.apache.lucene.store.Directory;
+
+/** Verifies the flushed data of a collection at a limited rate: first each file against its footer checksum, then each row against its hash. The reader keeps its files open for the whole pass, including those that a merge replaces. */
+final class CollectionScrub {
+
+    private static final int BYTES_PER_STEP = 1 << 20;
+    private static final int ROWS_PER_STEP = 256;
+
+    private final ScrubRateLimiter rateLimiter;
+
+    CollectionScrub(ScrubRateLimiter rateLimiter) {
+        this.rateLimiter = rateLimiter;
+    }
+
+    /**
+     * Runs one pass.
+     *
+     * @return false if the pass was cancelled
+     * @throws org.apache.lucene.index.CorruptIndexException if a file or row is corrupt
+     */
+    boolean run(DirectoryReader reader, int dimension, ElementType elements) throws IOException {
+        for (LeafReaderContext leaf : reader.leaves()) {
+            var segment = (SegmentReader) leaf.reader();
+            for (String name : segment.getSegmentInfo().files()) {
+                if (!verifyFile(segment.directory(), name)) return false;
+            }
+        }
+        for (LuceneSegment segment : SegmentSet.of(reader, dimension, elements).segments()) {
+            if (!verifyRows(segment, (long) dimension * elements.bytes())) return false;
+        }
+        return true;
+    }
+
+    private boolean verifyFile(Directory directory, String name) throws IOException {
+        try (ChecksumIndexInput file = directory.openChecksumInput(name)) {
+            long end = file.length() - CodecUtil.footerLength();
+            for (long offset = 0; offset < end; offset += BYTES_PER_STEP) {
+                long upTo = Math.min(end, offset + BYTES_PER_STEP);
+                if (!rateLimiter.acquire(upTo - offset)) return false;
+                file.seek(upTo); // Seeking reads and checksums the skipped bytes.
+            }
+            CodecUtil.checkFooter(file);
+        }
+        return true;
+    }
+
+    private boolean verifyRows(LuceneSegment segment, long rowBytes) throws IOException {
+        PartRows rows = segment.rows();
+        for (int row = 0; row < segment.size(); row++) {
+            if (row % ROWS_PER_STEP == 0 && !rateLimiter.acquire(Math.min(ROWS_PER_STEP, segment.size() - row) * rowBytes)) return false;
+            if (segment.isStored(row)) rows.verifiedVector(row);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,72 @@
+package io.lynse.engine.filter;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Deadline;
+
+/** Enforces a deadline during filter evaluation. It counts steps of a few nanoseconds each and reads the clock periodically. Checking once per row is not enough, because a row can contain a string of any length, and a thread that runs past its deadline delays other requests. Not thread-safe. */
+final class DeadlineChecker {
+
+    private static final int STEPS_PER_CHECK = 1 << 16;
+
+    private final Deadline deadline;
+    private int stepsUntilCheck; // Starts at zero, so that the first step detects an expired deadline.
+
+    DeadlineChecker(Deadline deadline) {
+        this.deadline = deadline;
+    }
+
+    /**
+     * Counts steps and checks the deadline when enough have accumulated.
+     *
+     * @throws LynseException DeadlineExceeded if the deadline has passed
+     */
+    void spend(int steps) {
+        stepsUntilCheck -= steps;
+        if (stepsUntilCheck < 0) checkDeadline();
+    }
+
+    private void checkDeadline() {
+        if (deadline.passed()) {
+            throw new LynseException(new LynseError.DeadlineExceeded("filter evaluation timed out: simplify the filter or increase the timeout"));
+        }
+        stepsUntilCheck = STEPS_PER_CHECK;
+    }
+
+    /** Wraps a string so that each character read counts as the given number of steps. */
+    CharSequence metered(String text, int steps) {
+        return new MeteredText(text, steps);
+    }
+
+    private final class MeteredText implements CharSequence {
+
+        private final String text;
+        private final int steps;
+
+        MeteredText(String text, int steps) {
+            this.text = text;
+            this.steps = steps;
+        }
+
+        @Override
+        public char charAt(int index) {
+            spend(steps);
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.subSequence(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.lynse.engine.index.hnsw;
+
+import io.lynse.storage.resource.TaskGroup;
+import io.lynse.storage.resource.TaskPool;
+
+/**
+ * Connects the collections of one engine to the shared {@link GraphBuilds}. It runs the follow-up work of a merge on
+ * another thread, because the merge thread must not block.
+ */
+public final class IndexScheduler implements AutoCloseable {
+
+    private final GraphBuilds builds;
+    private final TaskGroup tasks;
+    private volatile Runnable graphBuilt = () -> {};
+
+    /** Uses a private thread. */
+    public IndexScheduler(GraphBuilds builds) {
+        this(builds, TaskPool.fixed("lynse-index", 1).exclusiveGroup());
+    }
+
+    /** @param tasks is closed together with this */
+    public IndexScheduler(GraphBuilds builds, TaskGroup tasks) {
+        this.builds = builds;
+        this.tasks = tasks;
+    }
+
+    public GraphBuilds builds() {
+        return builds;
+    }
+
+    /** @param checkpoint requests a checkpoint without blocking. An uncommitted graph would have to be rebuilt after a crash. */
+    public void onGraphBuilt(Runnable checkpoint) {
+        graphBuilt = checkpoint;
+    }
+
+    /** Called when a new graph has been published. */
+    public void graphBuilt() {
+        graphBuilt.run();
+    }
+
+    /** Runs the task asynchronously. Drops it if the node is shutting down. */
+    private void submit(Runnable task) {
+        // If the task is cancelled, the next start finds the merged files or merges again.
+        tasks.execute(task);
+    }
+
+    /** Like {@link #submit}, but waits for {@link GraphMerges#FAILURE_BACKOFF} first. */
+    private void submitAfterBackoff(Runnable task) {
+        // If the task is cancelled, the next start merges again.
+        tasks.schedule(task, GraphMerges.FAILURE_BACKOFF);
+    }
+
+    /** Returns a listener that runs the task after every merge, and again after the backoff that follows a write failure. */
+    public GraphMerges.Listener mergeListener(Runnable task) {
+        return new GraphMerges.Listener() {
+            @Override
+            public void onMergeEnded() {
+                submit(task);
+            }
+
+            @Override
+            public void onWriteFailure() {
+                submitAfterBackoff(task);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

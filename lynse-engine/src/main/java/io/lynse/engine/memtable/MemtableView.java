@@ -1,0 +1,121 @@
+package io.lynse.engine.memtable;
+
+import io.lynse.engine.row.RowHash;
+import io.lynse.model.ElementType;
+import java.util.List;
+import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of one memtable as seen by a view. Row numbers are vector numbers. */
+public final class MemtableView implements ViewPart {
+
+    private final MemtableSnapshot memtable;
+    private final int dimension;
+    private final @Nullable Layer above;
+
+    /** @param above the active memtable if this is the frozen one, and otherwise null */
+    MemtableView(MemtableSnapshot memtable, int dimension, @Nullable Layer above) {
+        this.memtable = memtable;
+        this.dimension = dimension;
+        this.above = above;
+    }
+
+    @Override
+    public int size() {
+        return memtable.vectors();
+    }
+
+    @Override
+    public boolean isStored(int row) {
+        return state(row) != RowState.OBSOLETE;
+    }
+
+    @Override
+    public boolean isTombstoned(int row) {
+        return state(row) == RowState.TOMBSTONED;
+    }
+
+    @Override
+    public boolean isLive(int row) {
+        return state(row) == RowState.LIVE;
+    }
+
+    @Override
+    public boolean mayHoldTombstones() {
+        return size() > 0;
+    }
+
+    @Override
+    public ElementType elements() {
+        return memtable.elements();
+    }
+
+    @Override
+    public List<VectorBlock> vectorBlocks() {
+        return memtable.vectorBlocks();
+    }
+
+    @Override
+    public PartRows rows() {
+        return new Rows();
+    }
+
+    @Override
+    public float[] norms() {
+        return memtable.table().norms().of(memtable, dimension);
+    }
+
+    @Override
+    public float largestNorm() {
+        return memtable.table().norms().largest(memtable, dimension);
+    }
+
+    private RowState state(int row) {
+        int slot = memtable.owner(row);
+        int version = memtable.currentVersion(slot);
+        if (memtable.vector(version) != row) return RowState.OBSOLETE;
+        RowState state = memtable.isDeleted(version) ? RowState.TOMBSTONED : RowState.LIVE;
+        return above == null ? state : above.rows().applyOverride(above.overlay().slotForFrozen(slot), state);
+    }
+
+    private final class Rows implements PartRows {
+
+        private final float[] vector = new float[dimension];
+
+        @Override
+        public BytesRef key(int row) {
+            return memtable.key(memtable.owner(row));
+        }
+
+        @Override
+        public byte[] fields(int row) {
+            return memtable.fields(memtable.currentVersion(memtable.owner(row)));
+        }
+
+        @Override
+        public long clock(int row) {
+            return memtable.clock(memtable.owner(row));
+        }
+
+        @Override
+        public int place(int row) {
+            return memtable.place(memtable.owner(row));
+        }
+
+        @Override
+        public long hash(int row) {
+            return RowHash.of(key(row), vector(row), new BytesRef(fields(row)));
+        }
+
+        @Override
+        public float[] vector(int row) {
+            memtable.copyRow(row, vector);
+            return vector;
+        }
+
+        @Override
+        public float[] verifiedVector(int row) {
+            return vector(row);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.lynse.engine.collection;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.flush.FlushPhase;
+import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.index.hnsw.GraphBuilds;
+import io.lynse.engine.index.hnsw.IndexScheduler;
+import io.lynse.model.CollectionId;
+import io.lynse.model.ElementType;
+import io.lynse.model.Lsn;
+import io.lynse.model.RowBatch;
+import io.lynse.model.Vectors;
+import io.lynse.model.WriteKind;
+import io.lynse.model.field.FieldBlock;
+import io.lynse.storage.dataset.CollectionUnavailableException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that a write blocked on a flush is released when its collection fails or closes before that flush runs. */
+class FlushBackpressureIT {
+
+    @TempDir
+    Path directory;
+
+    private final CountDownLatch flushPaused = new CountDownLatch(1);
+    private final CountDownLatch waiting = new CountDownLatch(1);
+    private final CountDownLatch resumeFlush = new CountDownLatch(1);
+
+    /** Blocks the only flush thread in its first flush. */
+    private final FlushObserver observer = new FlushObserver() {
+        @Override
+        public void onPhase(FlushPhase phase) {
+            flushPaused.countDown();
+            try {
+                resumeFlush.await();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void onWait() {
+            waiting.countDown();
+        }
+    };
+
+    @Test
+    void blockedWriteFailsWhenCollectionCloses() throws Exception {
+        var thresholds = new FlushThresholds(1, 1 << 20, 1 << 20, Duration.ofHours(1));
+        try (var flushScheduler = new FlushScheduler(thresholds, 1 << 20, 1, observer);
+                var indexScheduler = new IndexScheduler(GraphBuilds.ofThisProcess());
+                var busy = open("busy", 1, flushScheduler, indexScheduler);
+                var full = open("full", 2, flushScheduler, indexScheduler)) {
+            write(busy, 1);
+            flushPaused.await();
+            write(full, 2);
+            write(full, 3);
+            var third = CompletableFuture.runAsync(() -> write(full, 4));
+            waiting.await();
+            full.close();
+            try {
+                assertThatThrownBy(() -> third.get(30, TimeUnit.SECONDS))
+                        .isInstanceOf(ExecutionException.class)
+                        .hasCauseInstanceOf(CollectionUnavailableException.class);
+            } finally {
+                resumeFlush.countDown();
+            }
+        }
+    }
+
+    private Collection open(String name, long id, FlushScheduler flushScheduler, IndexScheduler indexScheduler) {
+        return Collection.open(
+                directory.resolve(name), new CollectionId(id), 2, ElementType.FLOAT32, Lsn.NONE, Lsn.NONE, flushScheduler, null, indexScheduler, Long.MAX_VALUE);
+    }
+
+    private static void write(Collection collection, long lsn) {
+        collection.write(new Lsn(lsn), new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2}), null, FieldBlock.NONE), lsn);
+    }
+}

@@ -1,0 +1,72 @@
+package io.lynse.engine.flush;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class MemtableBudgetTest {
+
+    private final AtomicInteger waits = new AtomicInteger();
+    private final MemtableBudget budget = new MemtableBudget(100, new FlushObserver() {
+        @Override
+        public void onWait() {
+            waits.incrementAndGet();
+        }
+    });
+
+    /** A memtable that flushes synchronously when a flush is requested. */
+    private final class FakeMemtable implements MemtableBudget.Holder {
+        private final String name;
+        private final List<String> flushed;
+
+        FakeMemtable(String name, List<String> flushed, long bytes) {
+            this.name = name;
+            this.flushed = flushed;
+            budget.report(this, bytes);
+        }
+
+        @Override
+        public void requestFlush() {
+            flushed.add(name);
+            budget.report(this, 0);
+        }
+    }
+
+    @Test
+    void admitsWriteThatFits() {
+        new FakeMemtable("a", new ArrayList<>(), 60);
+        budget.awaitCapacity(40);
+        assertThat(waits).hasValue(0);
+    }
+
+    @Test
+    void flushesLargestMemtablesFirst() {
+        var flushed = new ArrayList<String>();
+        new FakeMemtable("small", flushed, 10);
+        new FakeMemtable("large", flushed, 80);
+        budget.awaitCapacity(40);
+        assertThat(flushed).containsExactly("large");
+        assertThat(waits).hasValue(1);
+    }
+
+    @Test
+    void flushesSmallerMemtablesIfStillOverBudget() {
+        var flushed = new ArrayList<String>();
+        new FakeMemtable("small", flushed, 30);
+        new FakeMemtable("large", flushed, 60);
+        budget.awaitCapacity(90);
+        assertThat(flushed).containsExactly("large", "small");
+    }
+
+    @Test
+    void admitsOversizedWriteWhenMemtablesAreEmpty() {
+        var flushed = new ArrayList<String>();
+        budget.awaitCapacity(1_000);
+        new FakeMemtable("a", flushed, 1);
+        budget.awaitCapacity(1_000);
+        assertThat(flushed).containsExactly("a");
+    }
+}

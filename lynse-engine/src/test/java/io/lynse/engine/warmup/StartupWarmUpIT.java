@@ -1,0 +1,114 @@
+package io.lynse.engine.warmup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.engine.EngineSettings;
+import io.lynse.engine.TestEngine;
+import io.lynse.model.CollectionId;
+import io.lynse.model.ElementType;
+import io.lynse.model.Ids;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class StartupWarmUpIT {
+
+    private static final IdleCpuDetector SPARE_CPU = new IdleCpuDetector(() -> 0.9, () -> 0.8);
+    private static final IdleCpuDetector NO_SPARE_CPU = new IdleCpuDetector(() -> 0.9, () -> 0.2);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void writesAllBatchesUnlessStopped() {
+        assertThat(StartupWarmUp.write(directory.resolve("all"), () -> true)).isEqualTo(StartupWarmUp.BATCHES);
+        var checks = new AtomicInteger();
+        assertThat(StartupWarmUp.write(directory.resolve("some"), () -> checks.incrementAndGet() <= 3)).isEqualTo(3);
+    }
+
+    @Test
+    void warmsUpKernelsWhenCpuIsSpare() throws Exception {
+        var kernels = new CountDownLatch(1);
+        try (var warmUp = new StartupWarmUp(directory.resolve("warm-up"), SPARE_CPU, () -> false, kernels::countDown)) {
+            warmUp.start();
+            kernels.await();
+        }
+    }
+
+    /** Simulates {@code kill -9} during the warm-up. Leftover files must not accumulate. */
+    @Test
+    void deletesLeftoversOfKilledProcess() {
+        Path leftovers = directory.resolve("data").resolve("warm-up");
+        var settings = EngineSettings.of(directory.resolve("data"));
+        try (var engine = new TestEngine(settings.withWarmUp(false))) {
+            assertThat(engine.engine().health().isWarmingUp()).isFalse();
+        }
+        assertThat(StartupWarmUp.write(leftovers, () -> true)).isEqualTo(StartupWarmUp.BATCHES);
+        assertThat(leftovers).isNotEmptyDirectory();
+        new TestEngine(settings.withWarmUp(true)).close();
+        assertThat(leftovers).doesNotExist();
+    }
+
+    @Test
+    void waitsWhileOtherProcessesUseTheCpu() {
+        var kernels = new AtomicInteger();
+        var checks = new CountDownLatch(2);
+        var warmUp = new StartupWarmUp(directory.resolve("warm-up"), NO_SPARE_CPU, () -> {
+            checks.countDown();
+            return false;
+        }, kernels::incrementAndGet);
+        warmUp.start();
+        await().atMost(Duration.ofMinutes(1)).until(() -> checks.getCount() == 0);
+        assertThat(warmUp.isRunning()).isTrue();
+        warmUp.close();
+        assertThat(warmUp.isRunning()).isFalse();
+        assertThat(kernels).hasValue(0);
+    }
+
+    /** Once there is real work, the load of this process counts too. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void realWorkDefersKernelWarmUpUntilIdle() throws Exception {
+        var load = new AtomicReference<>(0.9);
+        var samples = new CountDownLatch(2);
+        var cpu = new IdleCpuDetector(() -> {
+            samples.countDown();
+            return load.get();
+        }, () -> 0.8);
+        var kernels = new CountDownLatch(1);
+        try (var warmUp = new StartupWarmUp(directory.resolve("warm-up"), cpu, () -> true, kernels::countDown)) {
+            warmUp.start();
+            samples.await();
+            assertThat(kernels.getCount()).isOne();
+            load.set(0.4);
+            kernels.await();
+        }
+    }
+
+    @Test
+    void leavesDataUntouchedAndStopsOnClose() {
+        var settings = EngineSettings.of(directory.resolve("data")).withWarmUp(true);
+        try (var engine = new TestEngine(settings)) {
+            assertThat(engine.engine().catalog().collections()).isEmpty();
+            CollectionId id = engine.create("c", 2, ElementType.FLOAT32);
+            engine.add(id, Ids.range(0, 1), new float[] {1, 2});
+            engine.engine().close();
+            assertThat(engine.engine().health().isWarmingUp()).isFalse();
+            assertThat(directory.resolve("data").resolve("collections").toFile().list()).containsExactly(id.toString());
+        }
+    }
+
+    @Test
+    void spareCpuExcludesOwnLoad() {
+        assertThat(new IdleCpuDetector(() -> 0.3, () -> 0.0).hasSpareCpu()).isTrue();
+        assertThat(new IdleCpuDetector(() -> 1.0, () -> 0.5).hasSpareCpu()).isTrue();
+        assertThat(new IdleCpuDetector(() -> 0.6, () -> 0.0).hasSpareCpu()).isFalse();
+        assertThat(new IdleCpuDetector(() -> -1.0, () -> 0.5).hasSpareCpu()).as("not known yet").isFalse();
+    }
+}

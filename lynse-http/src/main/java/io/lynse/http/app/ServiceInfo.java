@@ -1,0 +1,95 @@
+package io.lynse.http.app;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Supplies the responses for the paths that need no API key. A shard node returns plain objects, and a coordinator wraps them in an envelope. */
+public interface ServiceInfo {
+
+    /** Returns the body of {@code GET /}. */
+    Map<String, Object> root();
+
+    /** Returns the body of {@code GET /healthz} and {@code GET /health}, which show only that the process is alive. */
+    Map<String, Object> health();
+
+    /** Returns the response to {@code GET /readyz}. */
+    Readiness readiness();
+
+    /**
+     * A readiness response.
+     *
+     * @param ready true for status 200, false for 503
+     */
+    record Readiness(boolean ready, Map<String, Object> body) {}
+
+    /**
+     * Returns the responses of a shard node.
+     *
+     * @param ready whether this node can serve its own data; must not contact a peer
+     */
+    static ServiceInfo node(Path dataDir, BooleanSupplier ready) {
+        return node(dataDir, ready, Map::of);
+    }
+
+    /**
+     * Returns the responses of a shard node that can report problems.
+     *
+     * @param ready whether this node can serve its own data; must not contact a peer
+     * @param problems additional entries for the readiness body; if empty, the body is the same as LynseDB's
+     */
+    static ServiceInfo node(Path dataDir, BooleanSupplier ready, Supplier<Map<String, Object>> problems) {
+        String root = dataDir.toAbsolutePath().normalize().toString();
+        return new ServiceInfo() {
+            @Override
+            public Map<String, Object> root() {
+                return Map.of("status", "success", "message", "LynseDB HTTP API");
+            }
+
+            @Override
+            public Map<String, Object> health() {
+                return Map.of("status", "ok");
+            }
+
+            @Override
+            public Readiness readiness() {
+                boolean isReady = ready.getAsBoolean();
+                var body = new HashMap<>(problems.get());
+                body.put("status", isReady ? "ready" : "not_ready");
+                body.put("root_path", root);
+                return new Readiness(isReady, body);
+            }
+        };
+    }
+
+    /**
+     * Returns the responses of a coordinator.
+     *
+     * @param ready whether this coordinator can route requests; must not contact a peer
+     */
+    static ServiceInfo coordinator(BooleanSupplier ready) {
+        return new ServiceInfo() {
+            @Override
+            public Map<String, Object> root() {
+                return wrapped(Map.of("message", "LynseDB cluster coordinator"));
+            }
+
+            @Override
+            public Map<String, Object> health() {
+                return wrapped(Map.of("status", "healthy"));
+            }
+
+            @Override
+            public Readiness readiness() {
+                boolean isReady = ready.getAsBoolean();
+                return new Readiness(isReady, wrapped(Map.of("status", isReady ? "ready" : "not_ready")));
+            }
+        };
+    }
+
+    private static Map<String, Object> wrapped(Map<String, Object> params) {
+        return Map.of("status", "success", "params", params);
+    }
+}

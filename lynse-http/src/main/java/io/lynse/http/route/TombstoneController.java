@@ -1,0 +1,69 @@
+package io.lynse.http.route;
+
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.WriteOperations;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.IdempotencyKey;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.RowSelection;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+/** The routes for soft deletion: delete, restore, list deleted ids, and compact. */
+@Controller
+final class TombstoneController {
+
+    private final RouteContext context;
+    private final CatalogOperations catalog;
+    private final WriteOperations writes;
+    private final ReadOperations reads;
+    private final MaintenanceOperations maintenance;
+
+    TombstoneController(RouteContext context, CatalogOperations catalog, WriteOperations writes, ReadOperations reads, MaintenanceOperations maintenance) {
+        this.context = context;
+        this.catalog = catalog;
+        this.writes = writes;
+        this.reads = reads;
+        this.maintenance = maintenance;
+    }
+
+    @PostMapping("/delete")
+    Envelope delete(JsonObject body, @Nullable IdempotencyKey key, Deadline deadline) {
+        return setTombstones(body, true, key, deadline);
+    }
+
+    @PostMapping("/restore")
+    Envelope restore(JsonObject body, @Nullable IdempotencyKey key, Deadline deadline) {
+        return setTombstones(body, false, key, deadline);
+    }
+
+    private Envelope setTombstones(JsonObject body, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+        CollectionName name = body.collection();
+        Ids ids = body.ids("ids");
+        context.limits().batch("ids", ids.size());
+        if (ids.size() == 0) catalog.describeCollection(name); // an empty request still fails if the collection does not exist
+        else writes.setDeleted(name, ids, deleted, key, deadline);
+        return Envelope.of(name).with("status", "ok");
+    }
+
+    @PostMapping("/list_deleted_ids")
+    Envelope deleted(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+        CollectionName name = body.collection();
+        return Envelope.of(name).with("ids", ResponseLimit.check(() -> reads.read(name, new RowSelection.Deleted(), false, false, memory, readContext, deadline)).ids());
+    }
+
+    @PostMapping("/compact")
+    Envelope compact(JsonObject body, Deadline deadline) {
+        CollectionName name = body.collection();
+        long removed = maintenance.compact(name, deadline);
+        context.audit("compact", name);
+        return Envelope.of(name).with("vectors_removed", removed);
+    }
+}

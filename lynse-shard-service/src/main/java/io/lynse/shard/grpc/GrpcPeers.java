@@ -1,0 +1,123 @@
+package io.lynse.shard.grpc;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.lynse.metadata.MemberImage;
+import io.lynse.model.NodeId;
+import io.lynse.shard.replica.ReplicationPeers;
+import io.lynse.wire.v1.Heard;
+import io.lynse.wire.v1.MemberMessage;
+import io.lynse.wire.v1.ReplicationGrpc;
+import java.net.ConnectException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the {@code Replication} service of other members, with one channel per member. */
+public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
+
+    private final Function<String, ManagedChannel> connect;
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the client.
+     *
+     * @param connect opens an authenticated channel to {@code host:port}
+     */
+    public GrpcPeers(Function<String, ManagedChannel> connect) {
+        this.connect = connect;
+    }
+
+    @Override
+    public Connection open(Introduction introduction, MemberImage to, Listener events) {
+        ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(to.uri()), connect);
+        // Reconnect without backoff, so that a restarted node is found immediately and a failure reflects the current state.
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.resetConnectBackoff();
+        var call = new Call(events);
+        ReplicationGrpc.newStub(channel).tell(call);
+        NodeId self = introduction.self().nodeId();
+        call.send(MemberMessage.newBuilder()
+                .setIntroduction(MemberMessage.Introduction.newBuilder()
+                        .setClusterId(introduction.clusterId())
+                        .setGroup(introduction.group().value())
+                        .setUri(introduction.self().uri())
+                        .setNodeId(self == null ? "" : self.value()))
+                .build());
+        return call;
+    }
+
+    @Override
+    public void close() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
+    }
+
+    private static final class Call implements Connection, ClientResponseObserver<MemberMessage, Heard> {
+
+        private final Listener events;
+        private volatile @Nullable ClientCallStreamObserver<MemberMessage> out;
+
+        private Call(Listener events) {
+            this.events = events;
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<MemberMessage> requests) {
+            requests.setOnReadyHandler(events::onReady);
+            out = requests;
+        }
+
+        private ClientCallStreamObserver<MemberMessage> out() {
+            ClientCallStreamObserver<MemberMessage> requests = out;
+            if (requests == null) throw new IllegalStateException("the call has not started");
+            return requests;
+        }
+
+        @Override
+        public boolean isReady() {
+            return out().isReady();
+        }
+
+        @Override
+        public void send(MemberMessage message) {
+            try {
+                out().onNext(message);
+            } catch (IllegalStateException ended) {
+                // The call has ended. Its listener is notified separately.
+            }
+        }
+
+        @Override
+        public void close() {
+            out().cancel("replication stream closed by the sender", null);
+        }
+
+        @Override
+        public void onNext(Heard ack) {}
+
+        @Override
+        public void onError(Throwable failure) {
+            Status status = Status.fromThrowable(failure);
+            events.onClosed(isConnectionRefused(status), reason(status));
+        }
+
+        @Override
+        public void onCompleted() {
+            events.onClosed(false, "the other member closed the stream");
+        }
+
+        /** Returns whether the host actively refused the connection, as opposed to a timeout. */
+        private static boolean isConnectionRefused(Status status) {
+            return status.getCause() instanceof ConnectException cause && String.valueOf(cause.getMessage()).contains("Connection refused");
+        }
+
+        private static String reason(Status status) {
+            Throwable cause = status.getCause();
+            if (cause != null && cause.getMessage() != null) return cause.getMessage();
+            return status.getDescription() == null ? status.getCode().name() : status.getDescription();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.lynse.shard.replica;
+
+import io.lynse.metadata.Command;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.ShardGroupId;
+import io.lynse.shard.membership.GroupView;
+import io.lynse.shard.replication.Event;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the primary's requests to the metadata, one at a time. Of the requests made in the meantime, only the latest is kept, because the protocol repeats any request that it still needs.
+ * <p>Confined to the driver thread.
+ */
+final class MetadataRequests {
+
+    /**
+     * A request to the metadata.
+     *
+     * @param command the command, or null to only read the group
+     */
+    private record Request(ShardGroupId group, @Nullable Command command) {}
+
+    private static final Logger log = LoggerFactory.getLogger(MetadataRequests.class);
+
+    private final GroupMetadata metadata;
+    private final Consumer<Runnable> driverThread;
+    private final Consumer<Event> events;
+    private List<String> owners = List.of();
+    private @Nullable Request next;
+    private boolean inFlight;
+    private String lastFailure = "";
+
+    /**
+     * Creates the sender.
+     *
+     * @param driverThread runs a task on the driver thread
+     */
+    MetadataRequests(GroupMetadata metadata, Consumer<Runnable> driverThread, Consumer<Event> events) {
+        this.metadata = metadata;
+        this.driverThread = driverThread;
+        this.events = events;
+    }
+
+    /** Takes the metadata owners from a view. Owners change independently of the group, so even an otherwise unchanged view can update them. */
+    void updateOwners(GroupView view) {
+        if (!view.owners().isEmpty()) owners = view.owners();
+    }
+
+    void submit(ShardGroupId group, @Nullable Command command) {
+        next = new Request(group, command);
+        if (!inFlight) sendNext();
+    }
+
+    private void sendNext() {
+        Request request = next;
+        next = null;
+        if (request == null) return;
+        inFlight = true;
+        metadata.submitAndRead(owners, request.group(), request.command()).whenComplete((group, failure) -> driverThread.accept(() -> onResponse(group, failure)));
+    }
+
+    private void onResponse(@Nullable ShardGroupImage group, @Nullable Throwable failure) {
+        inFlight = false;
+        logNewFailure(failure == null ? "" : String.valueOf(failure.getMessage()));
+        events.accept(group == null ? new Event.GroupUnknown() : new Event.GroupRead(group));
+        if (!inFlight) sendNext();
+    }
+
+    private void logNewFailure(String reason) {
+        if (!reason.isEmpty() && !reason.equals(lastFailure)) log.atWarn().addKeyValue("owners", owners).addKeyValue("reason", reason).log("metadata request failed");
+        lastFailure = reason;
+    }
+}

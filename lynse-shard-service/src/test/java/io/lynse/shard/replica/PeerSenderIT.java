@@ -1,0 +1,131 @@
+package io.lynse.shard.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.metadata.MemberImage;
+import io.lynse.model.Epoch;
+import io.lynse.model.Lsn;
+import io.lynse.model.NodeId;
+import io.lynse.model.ShardGroupId;
+import io.lynse.shard.membership.Fence;
+import io.lynse.shard.replication.ReplicationMessage;
+import io.lynse.storage.log.LogReader;
+import io.lynse.storage.log.LogSettings;
+import io.lynse.storage.log.WriteAheadLog;
+import io.lynse.wire.v1.MemberMessage;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PeerSenderIT {
+
+    private static final ShardGroupId GROUP = new ShardGroupId("sg0");
+    private static final Fence FENCE = new Fence(GROUP, new Epoch(1));
+    private static final ReplicationMessage FENCED = new ReplicationMessage.Fenced(FENCE);
+    private static final MemberImage OTHER = new MemberImage("http://b:1", new NodeId("b"));
+
+    /** The listener of each connection that was opened. */
+    private final LinkedBlockingQueue<ReplicationPeers.Listener> opened = new LinkedBlockingQueue<>();
+    private final AtomicLong clockOffset = new AtomicLong(); // added to the system clock, in nanoseconds
+    private final CompletableFuture<MemberImage> refused = new CompletableFuture<>();
+    private final LinkedBlockingQueue<MemberMessage> sent = new LinkedBlockingQueue<>();
+    private final ReplicationPeers peers = (_, _, events) -> {
+        opened.add(events);
+        return new ReadyConnection();
+    };
+    private final ReplicationPeers.Introduction introduction = new ReplicationPeers.Introduction("cluster", GROUP, new MemberImage("http://a:1", new NodeId("a")));
+
+    @TempDir
+    Path directory;
+
+    /** Otherwise an idle replica would learn half a second later that its primary is down. */
+    @Test
+    void probesPeerAfterStableConnectionBreaks() throws Exception {
+        try (var sender = new PeerSender(OTHER, peers, introduction, new EmptyNode(), () -> System.nanoTime() + clockOffset.get())) {
+            sender.send(FENCED);
+            ReplicationPeers.Listener connection = nextConnection();
+            connection.onReady();
+            clockOffset.addAndGet(Duration.ofSeconds(1).toNanos()); // the connection now counts as stable
+            connection.onClosed(false, "connection reset");
+            nextConnection().onClosed(false, "connection reset"); // accepted by the process while it is being killed
+            nextConnection().onClosed(true, "connection refused");
+            assertThat(refused.get(1, TimeUnit.MINUTES)).isEqualTo(OTHER);
+        }
+    }
+
+    /** By then, the local log may contain the next primary's entries. */
+    @Test
+    void doesNotSendFrameReadWhileSteppingDown() throws Exception {
+        var senderFuture = new CompletableFuture<PeerSender>();
+        var read = new CompletableFuture<Lsn>();
+        try (WriteAheadLog log = WriteAheadLog.open(directory, LogSettings.DEFAULT)) {
+            log.append(new Epoch(2), 1, 1, ByteBuffer.allocate(1));
+            var node = new EmptyNode() {
+                @Override
+                public LogReader read(Lsn from) {
+                    senderFuture.join().stopShipping();
+                    read.complete(from);
+                    return log.read(from);
+                }
+            };
+            try (var sender = new PeerSender(OTHER, peers, introduction, node, System::nanoTime)) {
+                senderFuture.complete(sender);
+                sender.ship(FENCE, 1, new Lsn(1));
+                sender.send(FENCED);
+                read.get(1, TimeUnit.MINUTES);
+                sender.send(FENCED);
+                for (int i = 0; i < 2; i++) assertThat(sent.poll(1, TimeUnit.MINUTES)).isEqualTo(MessageWire.message(FENCED));
+            }
+        }
+    }
+
+    private ReplicationPeers.Listener nextConnection() throws InterruptedException {
+        ReplicationPeers.Listener events = opened.poll(1, TimeUnit.MINUTES);
+        assertThat(events).as("a new connection").isNotNull();
+        return events;
+    }
+
+    private final class ReadyConnection implements ReplicationPeers.Connection {
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void send(MemberMessage message) {
+            sent.add(message);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private class EmptyNode implements PeerSender.Node {
+        @Override
+        public LogReader read(Lsn from) {
+            throw new AssertionError("Unexpected log read");
+        }
+
+        @Override
+        public Lsn committed() {
+            return Lsn.NONE;
+        }
+
+        @Override
+        public void onConnectionRefused(MemberImage member) {
+            refused.complete(member);
+        }
+
+        @Override
+        public void onLogTrimmed() {}
+
+        @Override
+        public void onLogCorrupted(Lsn at, String reason) {}
+    }
+}

@@ -1,0 +1,128 @@
+package io.lynse.storage.dedup;
+
+import io.lynse.error.LynseError;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.Ids;
+import io.lynse.model.Lsn;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.storage.entry.DecodedEntry;
+import io.lynse.storage.entry.WriteId;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The compact result of an entry that has a write id. It omits what a retry supplies (its row ids) and what the catalog holds (collection settings).
+ *
+ * @param lsn the LSN of the entry
+ * @param digest the digest of the request, see {@link DecodedEntry}
+ */
+public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcome) {
+
+    /** Maximum length of a cached error message, in characters. A retry receives a longer message truncated. */
+    static final int ERROR_CHARACTERS_MAX = 400;
+
+    sealed interface Outcome {}
+
+    /** The rows were written with the ids in the request. */
+    record RowsWritten() implements Outcome {}
+
+    record RowsGenerated(Ids.Range ids) implements Outcome {}
+
+    record RowsMarked() implements Outcome {}
+
+    record RowsCompacted(long removed) implements Outcome {}
+
+    /**
+     * An idempotency key was claimed.
+     *
+     * @param ids the generated ids, or null if the request supplies them
+     */
+    record KeyClaimed(Ids.@Nullable Range ids) implements Outcome {}
+
+    record DatabaseChanged() implements Outcome {}
+
+    record CollectionChanged(CollectionId id) implements Outcome {}
+
+    record Rejected(LynseError error) implements Outcome {}
+
+    /** The entry is in the log but not applied, because its collection is unavailable on this node. The result is not known yet. */
+    record Unresolved() implements Outcome {}
+
+    public static CachedResult of(Lsn lsn, DecodedEntry decoded, ApplyResult.Result result) {
+        return new CachedResult(decoded.writeId(), lsn, decoded.digest(), switch (result) {
+            case ApplyResult.RowsWritten(Ids.Range range) when decoded.entry().suppliedIds() == null -> new RowsGenerated(range);
+            case ApplyResult.RowsWritten _ -> new RowsWritten();
+            case ApplyResult.RowsMarked _ -> new RowsMarked();
+            case ApplyResult.RowsCompacted(long removed) -> new RowsCompacted(removed);
+            case ApplyResult.KeyClaimed(var ids) -> new KeyClaimed(ids);
+            case ApplyResult.DatabaseChanged _ -> new DatabaseChanged();
+            case ApplyResult.CollectionChanged(var info) -> new CollectionChanged(info.id());
+            case ApplyResult.Rejected(var error) -> new Rejected(truncate(error));
+        });
+    }
+
+    public static CachedResult unresolved(Lsn lsn, DecodedEntry decoded) {
+        return new CachedResult(decoded.writeId(), lsn, decoded.digest(), new Unresolved());
+    }
+
+    public boolean isUnresolved() {
+        return outcome instanceof Unresolved;
+    }
+
+    /** Returns whether the collection or database did not exist. That result is not final, because a group can receive rows before it learns of their collection. */
+    public boolean isTargetMissing() {
+        return outcome instanceof Rejected(LynseError.NotFound _);
+    }
+
+    /** Returns whether an apply result is a not-found error, which is not final. */
+    public static boolean isTargetMissing(ApplyResult.Result result) {
+        return result instanceof ApplyResult.Rejected(LynseError.NotFound _);
+    }
+
+    /**
+     * Returns the result for a retry.
+     *
+     * @throws IllegalStateException if the result is not known yet, see {@link #isUnresolved}
+     */
+    public ApplyResult resultFor(DecodedEntry retry, Function<CollectionId, Optional<CollectionInfo>> catalog) {
+        if (retry.digest() != digest) return new ApplyResult(lsn, new ApplyResult.Rejected(new LynseError.KeyReused()));
+        return new ApplyResult(lsn, switch (outcome) {
+            case RowsWritten _ -> new ApplyResult.RowsWritten(Objects.requireNonNullElse(retry.entry().suppliedIds(), Ids.NONE));
+            case RowsGenerated(var ids) -> new ApplyResult.RowsWritten(ids);
+            case RowsMarked _ -> new ApplyResult.RowsMarked();
+            case RowsCompacted(long removed) -> new ApplyResult.RowsCompacted(removed);
+            case KeyClaimed(var ids) -> new ApplyResult.KeyClaimed(ids);
+            case DatabaseChanged _ -> new ApplyResult.DatabaseChanged();
+            case CollectionChanged(var id) -> {
+                CollectionInfo info = catalog.apply(id).orElse(null);
+                // The change succeeded, but a later entry dropped the collection.
+                yield info == null
+                        ? new ApplyResult.Rejected(new LynseError.NotFound("collection", id.toString()))
+                        : new ApplyResult.CollectionChanged(info);
+            }
+            case Rejected(var error) -> new ApplyResult.Rejected(error);
+            case Unresolved _ -> throw new IllegalStateException("entry " + lsn + " is not applied yet");
+        });
+    }
+
+    private static LynseError truncate(LynseError error) {
+        return switch (error) {
+            case LynseError.InvalidArgument(String field, String reason) -> new LynseError.InvalidArgument(field, truncate(reason));
+            case LynseError.Conflict(String reason) -> new LynseError.Conflict(truncate(reason));
+            case LynseError.NotFound(String kind, String name) -> new LynseError.NotFound(kind, truncate(name));
+            case LynseError.AlreadyExists(String kind, String name) -> new LynseError.AlreadyExists(kind, truncate(name));
+            case LynseError.EmptyCollection(String name) -> new LynseError.EmptyCollection(truncate(name));
+            default -> error; // has a fixed length, or is never the result of an entry
+        };
+    }
+
+    private static String truncate(String text) {
+        if (text.length() <= ERROR_CHARACTERS_MAX) return text;
+        int end = ERROR_CHARACTERS_MAX - 1;
+        if (Character.isHighSurrogate(text.charAt(end - 1))) end--;
+        return text.substring(0, end) + "…";
+    }
+}
