@@ -5,7 +5,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.Wire;

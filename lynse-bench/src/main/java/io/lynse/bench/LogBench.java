@@ -1,7 +1,7 @@
 package io.lynse.bench;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;

@@ -16,7 +16,7 @@ import io.lynse.engine.warmup.StartupWarmUp;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.ScrubRateLimiter;

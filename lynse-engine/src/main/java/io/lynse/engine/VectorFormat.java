@@ -7,7 +7,7 @@ import io.lynse.engine.collection.Collection;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.DatasetFormat;

@@ -9,7 +9,7 @@ import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.engine.index.hnsw.IndexState.Phase;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.Hits;
-import io.lynse.model.Metric;
 import io.lynse.model.OrderStamp;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.Rows;
+import io.lynse.model.index.Metric;
 import java.util.Comparator;
 import java.util.List;
 

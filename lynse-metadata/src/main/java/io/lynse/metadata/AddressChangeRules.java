@@ -1,7 +1,7 @@
 package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.util.List;
 import java.util.stream.Stream;
 

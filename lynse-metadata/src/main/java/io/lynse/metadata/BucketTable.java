@@ -1,6 +1,6 @@
 package io.lynse.metadata;
 
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package io.lynse.metadata;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

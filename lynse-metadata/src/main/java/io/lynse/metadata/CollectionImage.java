@@ -4,7 +4,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
-import io.lynse.model.IndexMode;
+import io.lynse.model.index.IndexMode;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,11 +3,11 @@ package io.lynse.metadata;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
-import io.lynse.model.Epoch;
-import io.lynse.model.IndexMode;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.index.IndexMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.lynse.metadata;
 
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

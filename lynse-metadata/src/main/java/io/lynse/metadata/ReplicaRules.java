@@ -1,7 +1,7 @@
 package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.ArrayList;
 
 /** Validates adding and removing replicas. The primary learns of these changes from the metadata, like any other change. Until then it waits for its previous in-sync set, which may be larger than necessary but is never smaller. */

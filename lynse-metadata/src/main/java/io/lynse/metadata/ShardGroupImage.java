@@ -1,9 +1,9 @@
 package io.lynse.metadata;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,8 +1,8 @@
 package io.lynse.error;
 
-import io.lynse.model.Epoch;
 import io.lynse.model.RowId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package io.lynse.model;
 
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.Metric;
 import org.jspecify.annotations.Nullable;
 
 /**

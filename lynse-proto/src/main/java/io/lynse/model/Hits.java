@@ -1,6 +1,7 @@
 package io.lynse.model;
 
 import io.lynse.model.field.FieldBlock;
+import io.lynse.model.index.Metric;
 
 /**
  * The results of one query, best first, with ties ordered by {@link RowId#ORDER}.

@@ -1,5 +1,6 @@
 package io.lynse.model;
 
+import io.lynse.model.index.Metric;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 

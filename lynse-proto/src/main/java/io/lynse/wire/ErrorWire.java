@@ -1,8 +1,8 @@
 package io.lynse.wire;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Epoch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.v1.ErrorDetail;
 import io.lynse.wire.v1.KeyReused;
 import java.time.Duration;

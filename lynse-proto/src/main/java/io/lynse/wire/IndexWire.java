@@ -1,8 +1,8 @@
 package io.lynse.wire;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameters;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import java.util.HashMap;
 import java.util.Map;
 

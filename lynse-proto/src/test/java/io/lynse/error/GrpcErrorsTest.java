@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.lynse.model.Epoch;
 import io.lynse.model.RowId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.v1.ErrorDetail;
 import java.time.Duration;

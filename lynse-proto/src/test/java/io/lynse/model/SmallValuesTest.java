@@ -3,6 +3,10 @@ package io.lynse.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.GrpcPort;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.wire.GrpcWeb.Frame;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameter;
-import io.lynse.model.IndexParameters;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameter;
+import io.lynse.model.index.IndexParameters;
 import java.util.Arrays;
 import java.util.HashMap;
 import org.junit.jupiter.api.Test;

@@ -76,7 +76,7 @@ final class Borders {
                 new Border("only the app, http and grpc packages of a service use Spring", onlyEdgesUseSpring(), "FeatureWithSpring"),
                 new Border("only the engine uses Lucene", onlyIn("org.apache.lucene..", "engine", "bench.baseline"), "ShardWithLucene"),
                 new Border("only the metadata module uses the bucket hash library", onlyIn("org.bouncycastle..", "metadata"), "CoordinatorWithBouncyCastle"),
-                new Border("only the metadata owners use Raft", onlyIn("org.apache.ratis..", "shard.owner"), "CoordinatorWithRaft"),
+                new Border("only the metadata owners use Raft", onlyIn("org.apache.ratis..", "shard.metadata"), "CoordinatorWithRaft"),
                 new Border("only the prober and the application wiring use circuit breakers",
                         onlyIn("io.github.resilience4j..", "coordinator.health", "coordinator.app"), "WriteWithBreaker"),
                 new Border("the CLI uses only the JDK for HTTP",
@@ -122,7 +122,7 @@ final class Borders {
                                 .should().dependOnClassesThat().resideInAPackage(layout.packagesUnder("wire.v1")), "CoordinatorWithMessage"),
                 new Border("channels, stubs and servers stay at the edges of a service",
                         noClasses().that().resideInAnyPackage(layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
-                                .and().resideOutsideOfPackages("..shard.grpc..", "..shard.owner..", "..coordinator.shardclient..", "..app..")
+                                .and().resideOutsideOfPackages("..shard.grpc..", "..shard.metadata..", "..coordinator.shardclient..", "..app..")
                                 .should().dependOnClassesThat().resideInAnyPackage(GRPC), "FeatureWithGrpc"));
     }
 

@@ -45,7 +45,7 @@ record Layout(String root) {
         return part(type, 1);
     }
 
-    /** Returns whether a class is private to its feature, such as {@code root.shard.owner.raft.Transport}. */
+    /** Returns whether a class is private to its feature, such as {@code root.shard.metadata.raft.Transport}. */
     boolean isInternal(JavaClass type) {
         return part(type, 2).isPresent() && !inProto(type) && SHARED.stream().noneMatch(path -> type.getPackageName().equals(root + "." + path));
     }

@@ -9,7 +9,7 @@ import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.app.HttpApiSettings;
-import io.lynse.model.GrpcPort;
+import io.lynse.model.cluster.GrpcPort;
 import io.lynse.testkit.process.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.lynse.tests.inprocess;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.tls.Tls;
-import io.lynse.model.GrpcPort;
-import io.lynse.shard.grpc.NodeChannels;
+import io.lynse.model.cluster.GrpcPort;
 import io.lynse.shard.grpc.GrpcGroupMetadata;
+import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

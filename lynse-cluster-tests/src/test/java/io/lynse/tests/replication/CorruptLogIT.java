@@ -2,7 +2,7 @@ package io.lynse.tests.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.RealNode;
 import java.io.IOException;

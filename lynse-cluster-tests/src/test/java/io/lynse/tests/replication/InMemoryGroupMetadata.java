@@ -7,7 +7,7 @@ import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replica.GroupMetadata;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.testkit.process.FreePorts;

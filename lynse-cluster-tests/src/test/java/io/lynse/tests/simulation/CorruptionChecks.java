@@ -3,7 +3,7 @@ package io.lynse.tests.simulation;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.DataIntegrity;
+import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.replication.ReplicationMessage;

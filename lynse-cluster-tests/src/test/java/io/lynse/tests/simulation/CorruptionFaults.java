@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.DataIntegrity;
+import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberReport;

@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.PersistentState;
 import java.util.List;
 

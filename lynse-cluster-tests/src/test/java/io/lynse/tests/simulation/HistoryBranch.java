@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.ReplicationMessage.Frame;

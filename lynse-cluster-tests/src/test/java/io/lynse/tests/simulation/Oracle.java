@@ -2,7 +2,7 @@ package io.lynse.tests.simulation;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.RequestKey;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.lynse.tests.simulation;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.lynse.coordinator.failover.ForcedPromotion;
-import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.WriteAttempts;
@@ -13,8 +13,8 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.DataIntegrity;
 import io.lynse.model.Ids;
+import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;

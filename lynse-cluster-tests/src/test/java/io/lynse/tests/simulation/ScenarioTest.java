@@ -4,7 +4,7 @@ import static io.lynse.tests.simulation.World.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

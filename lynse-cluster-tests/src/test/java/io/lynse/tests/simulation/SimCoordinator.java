@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.coordinator.health.GroupMonitorCore;
+import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.MetadataContact;
 import io.lynse.coordinator.routing.ReadAttempts;
@@ -12,10 +12,10 @@ import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.RequestKey;
+import io.lynse.shard.replication.RequestResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

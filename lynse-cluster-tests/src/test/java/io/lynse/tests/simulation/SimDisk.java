@@ -1,9 +1,9 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.MemberLog;

@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.replication.Outcome;
 import io.lynse.shard.replication.Payload;
 import io.lynse.shard.replication.RequestKey;

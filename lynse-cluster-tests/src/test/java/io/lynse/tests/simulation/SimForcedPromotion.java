@@ -6,7 +6,7 @@ import io.lynse.metadata.Decision;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 
 /** The coordinator's side of a forced promotion. It proposes the promotion, notifies every member, and reports the members that did not confirm. */
 final class SimForcedPromotion {

@@ -1,13 +1,13 @@
 package io.lynse.tests.simulation;
 
+import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.failover.LogReport;
-import io.lynse.coordinator.health.GroupMonitorCore;
-import io.lynse.coordinator.health.Observation;
+import io.lynse.coordinator.failover.Observation;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.MemberReport;

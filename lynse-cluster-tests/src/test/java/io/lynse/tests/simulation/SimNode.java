@@ -1,14 +1,14 @@
 package io.lynse.tests.simulation;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.GroupView;
-import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationSettings;
+import io.lynse.shard.replication.RequestResult;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;

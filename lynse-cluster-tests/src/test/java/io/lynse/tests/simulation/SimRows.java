@@ -1,6 +1,6 @@
 package io.lynse.tests.simulation;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.replication.Checksum;
 import io.lynse.shard.replication.MemberLog.CachedWrite;
 import io.lynse.shard.replication.RequestKey;

@@ -3,12 +3,12 @@ package io.lynse.tests.simulation;
 import io.lynse.coordinator.routing.WriteAttempts;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.Fence;
-import io.lynse.shard.replication.RequestResult;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.RequestKey;
+import io.lynse.shard.replication.RequestResult;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -6,7 +6,7 @@ import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationSettings;
 import java.time.Duration;

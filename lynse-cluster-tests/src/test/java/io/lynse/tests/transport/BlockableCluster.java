@@ -6,7 +6,7 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.GrpcPort;
+import io.lynse.model.cluster.GrpcPort;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;

@@ -3,7 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

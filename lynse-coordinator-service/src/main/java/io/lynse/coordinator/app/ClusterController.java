@@ -4,7 +4,7 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseController;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.owners.OwnerController;
+import io.lynse.coordinator.metadata.OwnerController;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import java.util.ArrayList;

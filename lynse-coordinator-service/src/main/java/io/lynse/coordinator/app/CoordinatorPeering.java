@@ -1,10 +1,10 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.config.CoordinatorSettings;
-import io.lynse.coordinator.health.MonitorScheduler;
-import io.lynse.coordinator.lease.LeaseCore;
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.CoordinatorKeys;

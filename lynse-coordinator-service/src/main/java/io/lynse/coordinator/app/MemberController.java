@@ -1,10 +1,10 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.admin.AddressChangeService;
+import io.lynse.coordinator.admin.ForcePromotionService;
+import io.lynse.coordinator.admin.ReplicaService;
+import io.lynse.coordinator.admin.SwitchoverService;
 import io.lynse.coordinator.failover.ForcedPromotion;
-import io.lynse.coordinator.operate.ForcePromotionService;
-import io.lynse.coordinator.operate.ReplicaService;
-import io.lynse.coordinator.operate.AddressChangeService;
-import io.lynse.coordinator.operate.SwitchoverService;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
@@ -12,7 +12,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -1,12 +1,12 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.metadata.OwnersStatus;
 import io.lynse.coordinator.metadata.QuorumHealth;
-import io.lynse.coordinator.owners.OwnersStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.RaftRole;
+import io.lynse.model.cluster.RaftRole;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.operate.MinActiveMembersService;
-import io.lynse.coordinator.operate.GroupService;
-import io.lynse.coordinator.owners.OwnerController;
-import io.lynse.coordinator.owners.OwnersStatus;
+import io.lynse.coordinator.admin.GroupService;
+import io.lynse.coordinator.admin.MinActiveMembersService;
+import io.lynse.coordinator.metadata.OwnerController;
+import io.lynse.coordinator.metadata.OwnersStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -11,7 +11,7 @@ import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.Envelope;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import java.util.Map;
 import org.springframework.stereotype.Controller;

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.health.MonitorScheduler;
+import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.peer.PeerJson;

@@ -1,14 +1,14 @@
 package io.lynse.coordinator.collection;
 
-import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.GroupCatalog;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameters;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.lynse.coordinator.collection.CatalogDiff.Comparison;
 import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.CollectionId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,15 @@
 package io.lynse.coordinator.collection;
 
+import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.GroupCalls.Result;
-import io.lynse.coordinator.routing.FailureReports;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.coordinator.shardclient.EntryOutcome;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.lynse.coordinator.failover;
 
 import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.Role;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.Role;
 import java.time.Duration;
 
 /**

@@ -3,9 +3,9 @@ package io.lynse.coordinator.failover;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 
 /** The action to take for the primary of one shard group. */
 public sealed interface FailoverDecision {

@@ -9,7 +9,7 @@ import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.DataIntegrity;
+import io.lynse.model.cluster.DataIntegrity;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.failover;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.DataIntegrity;
+import io.lynse.model.cluster.DataIntegrity;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.lynse.coordinator.failover;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

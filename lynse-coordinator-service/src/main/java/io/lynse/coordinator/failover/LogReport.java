@@ -1,7 +1,7 @@
 package io.lynse.coordinator.failover;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 
 /**
  * The state of a member's log, as reported to a probe.

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.failover;
 
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;

@@ -6,8 +6,8 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +20,7 @@ public final class ClusterHealth {
     private final Map<ShardGroupId, ReplicationLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Lsn> committed = new ConcurrentHashMap<>();
 
-    void put(NodeStatus status) {
+    public void put(NodeStatus status) {
         nodes.put(status.member().uri(), status);
     }
 
@@ -29,7 +29,7 @@ public final class ClusterHealth {
      *
      * @param nanos the monotonic time of the report
      */
-    void recordReport(ShardGroupImage group, NodeStatus status, long nanos) {
+    public void recordReport(ShardGroupImage group, NodeStatus status, long nanos) {
         NodeReport report = status.report();
         if (report == null || !status.isHealthy()) return;
         committed.merge(group.id(), report.committedLsn(), (known, reported) -> reported.compareTo(known) > 0 ? reported : known);
@@ -39,7 +39,7 @@ public final class ClusterHealth {
         if (report.canServeAsPrimary() && status.member().equals(group.primary())) lag.recordPrimary(report.lastLsn(), nanos);
     }
 
-    void put(GroupStatus status) {
+    public void put(GroupStatus status) {
         groups.put(status.group(), status);
     }
 

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.health;
 
 import io.lynse.coordinator.status.Problem;
-import io.lynse.model.Epoch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,9 +4,9 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
      *
      * @param unhealthy whether the node's breaker is open
      */
-    static NodeStatus of(MemberImage member, ProbeResult result, boolean unhealthy, String clusterId, ShardGroupId group, Epoch epoch) {
+    public static NodeStatus of(MemberImage member, ProbeResult result, boolean unhealthy, String clusterId, ShardGroupId group, Epoch epoch) {
         return switch (result) {
             case ProbeResult.Unresponsive(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
             case ProbeResult.ConnectionRefused(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
@@ -67,7 +67,7 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
     }
 
     /** Returns this status as {@code copied_node}, with the reason why the metadata rejected the node. */
-    NodeStatus asCopiedNode(String rejection) {
+    public NodeStatus asCopiedNode(String rejection) {
         return new NodeStatus(member, NodeState.COPIED_NODE, rejection, breakerOpen, report, fallbackReason);
     }
 
@@ -78,17 +78,17 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
     }
 
     /** Returns whether a node with a different id responds at this member's address. */
-    boolean isAnotherNode() {
+    public boolean isAnotherNode() {
         return state == NodeState.OTHER_NODE;
     }
 
     /** Returns whether the data directory at this member's address belongs to another shard group. */
-    boolean isInOtherGroup() {
+    public boolean isInOtherGroup() {
         return state == NodeState.OTHER_GROUP;
     }
 
     /** Returns whether a node of another cluster has replaced this member at its address. That node cannot join in its place. */
-    boolean isDisplaced() {
+    public boolean isDisplaced() {
         return state == NodeState.OTHER_CLUSTER && report != null && member.bound() && !member.is(report.nodeId());
     }
 

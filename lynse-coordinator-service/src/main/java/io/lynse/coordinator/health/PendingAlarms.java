@@ -1,8 +1,8 @@
 package io.lynse.coordinator.health;
 
 import io.lynse.coordinator.routing.FailureReports;
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class PendingAlarms implements FailureReports {
 
     /** Receives new alarms. Implementations must not block. */
-    interface Listener {
+    public interface Listener {
         void onNodeSuspected(String uri);
 
         void onCatalogSuspected(ShardGroupId group);
@@ -59,18 +59,18 @@ public final class PendingAlarms implements FailureReports {
     }
 
     /** Sets the listener. Pending node alarms are discarded, because a new listener starts by probing every node. */
-    void setListener(Listener next) {
+    public void setListener(Listener next) {
         nodes.clear();
         listener = next;
     }
 
     /** Clears the node's alarm, so that the next report notifies the listener again. */
-    void clearNodeAlarm(String uri) {
+    public void clearNodeAlarm(String uri) {
         nodes.remove(uri);
     }
 
     /** Clears the group's catalog alarm and returns whether it was set. */
-    boolean takeCatalogAlarm(ShardGroupId group) {
+    public boolean takeCatalogAlarm(ShardGroupId group) {
         return catalogs.remove(group);
     }
 }

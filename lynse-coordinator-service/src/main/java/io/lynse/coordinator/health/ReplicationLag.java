@@ -1,7 +1,7 @@
 package io.lynse.coordinator.health;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
-import io.lynse.model.RaftRole;
+import io.lynse.model.cluster.RaftRole;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

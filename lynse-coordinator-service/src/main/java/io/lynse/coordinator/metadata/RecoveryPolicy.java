@@ -5,7 +5,7 @@ import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

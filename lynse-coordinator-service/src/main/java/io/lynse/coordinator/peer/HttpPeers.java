@@ -1,6 +1,6 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.coordinator.health.CoordinatorPeers;
+import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.http.tls.Tls;
 import java.net.URI;

@@ -1,11 +1,11 @@
 package io.lynse.coordinator.peer;
 
-import io.lynse.coordinator.health.GroupMonitorCore;
-import io.lynse.coordinator.health.CoordinatorPeers.Message;
+import io.lynse.coordinator.failover.CoordinatorPeers.Message;
+import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.core.JacksonException;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.time.Duration;
 
 /** Computes how long one request waits before its next attempt, unless a newer image arrives first. The backoff starts short after NotPrimary, because a new primary learns of its promotion within milliseconds. Not thread-safe. */

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.routing;
 
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 
 /** Connects requests to the health monitor. Requests report failures, and read what the monitor knows. All methods are cheap and non-blocking. */
 public interface FailureReports {

@@ -7,7 +7,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.routing.ReadAttempts.Requirement;
 import io.lynse.coordinator.routing.ReadAttempts.Next;
+import io.lynse.coordinator.routing.ReadAttempts.Requirement;
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ReadFence.Confirmation;
@@ -13,9 +13,9 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
-import io.lynse.model.Epoch;
 import io.lynse.model.ReadContext;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 

@@ -3,7 +3,7 @@ package io.lynse.coordinator.routing;
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

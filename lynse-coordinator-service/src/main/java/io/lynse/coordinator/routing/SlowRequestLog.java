@@ -1,7 +1,7 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

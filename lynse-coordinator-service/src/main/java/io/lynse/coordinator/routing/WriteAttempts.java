@@ -4,7 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

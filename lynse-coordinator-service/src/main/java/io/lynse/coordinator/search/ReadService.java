@@ -1,5 +1,6 @@
 package io.lynse.coordinator.search;
 
+import io.lynse.coordinator.merge.RowsMerge;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RowPartition;
@@ -16,8 +17,8 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
-import io.lynse.model.ShardGroupId;
 import io.lynse.model.Vectors;
+import io.lynse.model.cluster.ShardGroupId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

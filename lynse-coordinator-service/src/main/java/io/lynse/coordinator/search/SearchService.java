@@ -1,5 +1,6 @@
 package io.lynse.coordinator.search;
 
+import io.lynse.coordinator.merge.TopK;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.GroupHits;

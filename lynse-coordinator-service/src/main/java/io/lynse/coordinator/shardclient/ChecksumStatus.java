@@ -1,6 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.lynse.coordinator.shardclient;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.wire.v1.GroupView;
 import io.lynse.wire.v1.MemberRef;
 import io.lynse.wire.v1.Replica;

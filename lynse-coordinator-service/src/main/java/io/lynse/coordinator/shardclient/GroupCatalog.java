@@ -2,7 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
-import io.lynse.model.IndexParameters;
+import io.lynse.model.index.IndexParameters;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.lynse.coordinator.shardclient;
 
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 import org.jspecify.annotations.Nullable;
 
 /**

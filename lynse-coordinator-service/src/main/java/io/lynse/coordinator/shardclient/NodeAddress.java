@@ -1,6 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.model.GrpcPort;
+import io.lynse.model.cluster.GrpcPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.jspecify.annotations.Nullable;

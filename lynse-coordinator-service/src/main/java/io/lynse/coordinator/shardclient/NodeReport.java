@@ -1,10 +1,10 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
-import io.lynse.model.Role;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.Role;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.Unreached;
 import java.time.Duration;

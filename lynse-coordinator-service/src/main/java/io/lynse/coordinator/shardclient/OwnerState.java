@@ -1,7 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.model.NodeId;
-import io.lynse.model.RaftRole;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.RaftRole;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 
 /** The fencing token of a read, with the confirmation that a member needs before it responds. */
 public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmation) {

@@ -11,7 +11,7 @@ import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

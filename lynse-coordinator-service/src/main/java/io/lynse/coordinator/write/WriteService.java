@@ -19,7 +19,7 @@ import io.lynse.model.Ids;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

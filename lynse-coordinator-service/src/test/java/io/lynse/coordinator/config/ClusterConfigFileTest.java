@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.collection.Reconciler;
-import io.lynse.coordinator.health.GroupMonitorCore;
-import io.lynse.coordinator.health.RecordingPeers;
-import io.lynse.coordinator.health.CoordinatorPeers;
+import io.lynse.coordinator.failover.CoordinatorPeers;
+import io.lynse.coordinator.failover.GroupMonitorCore;
+import io.lynse.coordinator.failover.RecordingPeers;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.NodeId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

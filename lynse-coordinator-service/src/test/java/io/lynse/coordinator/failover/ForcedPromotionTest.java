@@ -6,9 +6,9 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.lynse.coordinator.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
-import io.lynse.model.NodeId;
-import io.lynse.model.RaftRole;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.RaftRole;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

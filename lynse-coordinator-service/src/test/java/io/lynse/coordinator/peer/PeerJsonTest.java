@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.coordinator.health.GroupMonitorCore.Event;
-import io.lynse.coordinator.health.CoordinatorPeers.Message;
+import io.lynse.coordinator.failover.CoordinatorPeers.Message;
+import io.lynse.coordinator.failover.GroupMonitorCore.Event;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

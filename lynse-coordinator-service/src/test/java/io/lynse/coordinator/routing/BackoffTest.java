@@ -3,8 +3,8 @@ package io.lynse.coordinator.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Epoch;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

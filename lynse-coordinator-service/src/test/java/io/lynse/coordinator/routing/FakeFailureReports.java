@@ -1,7 +1,7 @@
 package io.lynse.coordinator.routing;
 
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 

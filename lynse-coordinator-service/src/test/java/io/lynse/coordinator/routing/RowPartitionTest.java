@@ -10,7 +10,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

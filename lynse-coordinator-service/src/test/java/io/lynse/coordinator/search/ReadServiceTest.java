@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

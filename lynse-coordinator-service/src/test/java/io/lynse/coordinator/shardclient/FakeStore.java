@@ -7,7 +7,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
-import io.lynse.model.IndexMode;
+import io.lynse.model.index.IndexMode;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.ClaimKey;

@@ -7,7 +7,7 @@ import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.error.LynseError;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

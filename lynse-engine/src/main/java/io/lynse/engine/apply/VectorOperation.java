@@ -5,9 +5,9 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Ids;
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameters;
 import io.lynse.model.RowBatch;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import io.lynse.storage.entry.Operation;
 import org.jspecify.annotations.Nullable;
 

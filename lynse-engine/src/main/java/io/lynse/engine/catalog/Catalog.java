@@ -3,7 +3,7 @@ package io.lynse.engine.catalog;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
-import io.lynse.model.IndexParameters;
+import io.lynse.model.index.IndexParameters;
 import java.util.List;
 import java.util.Optional;
 

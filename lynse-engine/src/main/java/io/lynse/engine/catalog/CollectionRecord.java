@@ -1,9 +1,9 @@
 package io.lynse.engine.catalog;
 
 import io.lynse.model.CollectionInfo;
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameters;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import org.jspecify.annotations.Nullable;
 
 /**

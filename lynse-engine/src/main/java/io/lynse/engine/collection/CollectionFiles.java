@@ -1,11 +1,11 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.GraphMerges;
-import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.model.ElementType;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
 import java.io.IOException;

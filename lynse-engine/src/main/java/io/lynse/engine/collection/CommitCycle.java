@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.memtable.ReadView;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CommitPin;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.row.RowCounts;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.row.RowCounts;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lynse.engine.index;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 
 /** The reference implementations of the metrics, in float64. They define the scores that searches return. The fast scans only select the candidates that are scored here. All functions are pure and require two vectors of equal length with finite components. */
 public final class Distances {

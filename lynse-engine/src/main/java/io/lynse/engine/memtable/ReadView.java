@@ -3,7 +3,7 @@ package io.lynse.engine.memtable;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

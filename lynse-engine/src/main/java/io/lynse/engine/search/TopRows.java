@@ -1,6 +1,6 @@
 package io.lynse.engine.search;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalDouble;

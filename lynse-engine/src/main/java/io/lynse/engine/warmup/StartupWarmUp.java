@@ -1,21 +1,21 @@
 package io.lynse.engine.warmup;
 
 import com.google.protobuf.ByteString;
-import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.collection.Collection;
-import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
-import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.storage.entry.Operation;

@@ -2,18 +2,18 @@ package io.lynse.engine.collection;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushPhase;
 import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
-import io.lynse.model.Lsn;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.lynse.engine.TestEngine;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.testkit.disk.Change;

@@ -2,8 +2,8 @@ package io.lynse.http.backend;
 
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameters;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

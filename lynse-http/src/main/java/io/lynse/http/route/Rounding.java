@@ -4,7 +4,7 @@ import io.lynse.http.backend.CatalogOperations;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Hits;
-import io.lynse.model.IndexMode;
+import io.lynse.model.index.IndexMode;
 
 /** Implements LynseDB's {@code approx} search: exact scores are rounded to the nearest multiple of {@code eps}. It applies only to flat search with a dense metric. */
 final class Rounding {

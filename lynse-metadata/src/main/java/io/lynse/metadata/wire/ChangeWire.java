@@ -2,10 +2,10 @@ package io.lynse.metadata.wire;
 
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.CollectionId;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.v1.MetadataChange;
 import io.lynse.wire.v1.MetadataChanges;
 import java.util.List;

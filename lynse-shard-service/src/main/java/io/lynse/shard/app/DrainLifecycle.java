@@ -2,7 +2,7 @@ package io.lynse.shard.app;
 
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
-import io.lynse.shard.owner.MetadataOwner;
+import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import java.time.Duration;
 import org.slf4j.Logger;

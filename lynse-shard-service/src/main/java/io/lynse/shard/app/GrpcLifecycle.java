@@ -2,12 +2,12 @@ package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
 import io.lynse.http.app.RequestBudgets;
-import io.lynse.model.GrpcPort;
+import io.lynse.model.cluster.GrpcPort;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.GrpcServer;
 import io.lynse.shard.grpc.GrpcSettings;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.owner.MetadataOwner;
+import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.resource.RateLimiter;

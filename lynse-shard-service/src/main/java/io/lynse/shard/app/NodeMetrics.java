@@ -4,7 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionStats;
-import io.lynse.model.Role;
+import io.lynse.model.cluster.Role;
 import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.snapshot.CatchUp;

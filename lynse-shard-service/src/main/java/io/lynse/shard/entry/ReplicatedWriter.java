@@ -5,7 +5,7 @@ import io.lynse.error.LynseError;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.replica.MemberDriver;

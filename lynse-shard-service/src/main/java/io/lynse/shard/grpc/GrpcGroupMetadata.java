@@ -9,7 +9,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.wire.CommandWire;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.Deadline;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerEntry;

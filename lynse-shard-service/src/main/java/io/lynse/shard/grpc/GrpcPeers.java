@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.replica.ReplicationPeers;
 import io.lynse.wire.v1.Heard;
 import io.lynse.wire.v1.MemberMessage;

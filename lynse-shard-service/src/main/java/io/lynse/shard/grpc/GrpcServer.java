@@ -17,7 +17,7 @@ import io.lynse.engine.Engine;
 import io.lynse.memory.RequestMemory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.membership.PersistentState;
-import io.lynse.shard.owner.MetadataOwner;
+import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.SnapshotLeases;

@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.http.tls.Tls;
-import io.lynse.model.GrpcPort;
+import io.lynse.model.cluster.GrpcPort;
 import io.netty.channel.ChannelOption;
 import java.net.URI;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.snapshot.SnapshotFetch;
 import io.lynse.shard.snapshot.SnapshotLeases;

@@ -8,7 +8,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError.StaleEpoch;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;

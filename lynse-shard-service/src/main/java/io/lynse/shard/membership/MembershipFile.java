@@ -1,7 +1,7 @@
 package io.lynse.shard.membership;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.membership.PersistentState.Assignment;
 import io.lynse.storage.directory.AtomicFile;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.lynse.shard.membership;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseError.NotPrimary;
 import io.lynse.error.LynseError.StaleEpoch;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
-import io.lynse.model.Role;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.Role;
 import io.lynse.shard.membership.PersistentState.Assignment;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.lynse.shard.membership;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
 import io.lynse.model.ReadContext;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.MembershipPolicy.Report;
 import io.lynse.shard.membership.PersistentState.Assignment;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.lynse.shard.membership;
 
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

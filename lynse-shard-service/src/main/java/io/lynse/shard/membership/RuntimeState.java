@@ -1,7 +1,7 @@
 package io.lynse.shard.membership;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
 
 /**
  * The complete input of a membership decision.

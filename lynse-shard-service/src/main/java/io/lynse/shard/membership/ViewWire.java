@@ -2,9 +2,9 @@ package io.lynse.shard.membership;
 
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView.Member;
 import io.lynse.shard.membership.GroupView.Replica;
 import io.lynse.wire.v1.MemberRef;

@@ -1,7 +1,7 @@
 package io.lynse.shard.replica;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.Outcome;
 import io.lynse.shard.replication.RequestKey;

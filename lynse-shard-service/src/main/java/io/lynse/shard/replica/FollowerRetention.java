@@ -1,9 +1,9 @@
 package io.lynse.shard.replica;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.apply.ReplicatedLog;
 import java.util.HashSet;
 import java.util.List;

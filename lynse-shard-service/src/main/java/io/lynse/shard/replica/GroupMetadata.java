@@ -2,7 +2,7 @@ package io.lynse.shard.replica;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

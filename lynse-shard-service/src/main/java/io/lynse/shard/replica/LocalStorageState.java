@@ -1,6 +1,6 @@
 package io.lynse.shard.replica;
 
-import io.lynse.model.DataIntegrity;
+import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.RebuildMarker;

@@ -2,7 +2,7 @@ package io.lynse.shard.replica;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.replication.Event;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lynse.shard.replica;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.storage.log.LogCorruptedException;

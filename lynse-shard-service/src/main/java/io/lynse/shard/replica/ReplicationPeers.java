@@ -1,7 +1,7 @@
 package io.lynse.shard.replica;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.v1.MemberMessage;
 
 /** The transport for sending messages to other members. Incoming messages arrive at {@link MemberDriver#onMessage}. */

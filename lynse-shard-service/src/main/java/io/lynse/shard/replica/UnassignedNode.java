@@ -1,7 +1,7 @@
 package io.lynse.shard.replica;
 
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.MembershipPolicy.ViewDecision;

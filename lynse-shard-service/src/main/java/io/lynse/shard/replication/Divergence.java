@@ -1,7 +1,7 @@
 package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.lynse.shard.replication;
 
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.PersistentState;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** The primary's record of one follower's stream and progress in the current epoch. Owned by {@link Primary}. */

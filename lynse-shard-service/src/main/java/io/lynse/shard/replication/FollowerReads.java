@@ -1,8 +1,8 @@
 package io.lynse.shard.replication;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Lsn;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.lynse.shard.replication;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.lynse.shard.replication;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.lynse.shard.replication;
 
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.Role;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.Role;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.lynse.shard.replication;
 
 import io.lynse.error.LynseError;
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import java.time.Duration;
 import java.util.ArrayList;

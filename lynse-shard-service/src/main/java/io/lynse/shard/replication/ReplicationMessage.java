@@ -1,8 +1,8 @@
 package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import org.jspecify.annotations.Nullable;
 

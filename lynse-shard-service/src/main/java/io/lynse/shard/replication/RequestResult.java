@@ -1,7 +1,7 @@
 package io.lynse.shard.replication;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 
 /** The result of a client request, which is either definite or explicitly unknown. */
 public sealed interface RequestResult {

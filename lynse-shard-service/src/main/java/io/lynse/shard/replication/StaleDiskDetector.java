@@ -2,7 +2,7 @@ package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.lynse.shard.snapshot;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.snapshot.SnapshotLease;
 import java.time.Duration;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.lynse.shard.grpc;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.metadata.Command;
-import io.lynse.shard.owner.OwnerSettings;
+import io.lynse.shard.metadata.OwnerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

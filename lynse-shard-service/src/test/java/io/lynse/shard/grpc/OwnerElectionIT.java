@@ -5,7 +5,7 @@ import static io.lynse.shard.grpc.OwnerCluster.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.Command;
-import io.lynse.shard.owner.OwnerSettings;
+import io.lynse.shard.metadata.OwnerSettings;
 import io.lynse.wire.v1.MissesLeaderRequest;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import com.google.protobuf.CodedInputStream;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.wire.CommandWire;
-import io.lynse.shard.owner.OwnerSettings;
+import io.lynse.shard.metadata.OwnerSettings;
 import io.lynse.wire.v1.OwnerEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.error.LynseError.NotPrimary;
 import io.lynse.error.LynseError.StaleEpoch;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
-import io.lynse.model.Role;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.Role;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView.Member;
 import io.lynse.shard.membership.MembershipPolicy.FenceDecision;
 import io.lynse.shard.membership.MembershipPolicy.Purpose;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Epoch;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView.Member;
 import io.lynse.shard.membership.GroupView.Replica;
 import java.io.IOException;

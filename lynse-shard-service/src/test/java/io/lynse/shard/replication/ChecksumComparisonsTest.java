@@ -3,10 +3,10 @@ package io.lynse.shard.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage.Compare;
 import io.lynse.shard.replication.ReplicationMessage.Compared;

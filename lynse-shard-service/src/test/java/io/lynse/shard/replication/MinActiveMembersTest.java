@@ -6,7 +6,7 @@ import io.lynse.error.LynseError;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import org.junit.jupiter.api.Test;
 
 /** Tests the minimum number of in-sync members, which an operator can change while writes are pending. */

@@ -1,6 +1,6 @@
 package io.lynse.storage.apply;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.WriteId;
 
 /** Notified of every applied entry, in LSN order, on the apply thread. Callbacks must be fast. */

@@ -1,6 +1,6 @@
 package io.lynse.storage.apply;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dedup.CachedResult;

@@ -2,7 +2,7 @@ package io.lynse.storage.apply;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dedup.CachedResult;
 import io.lynse.storage.entry.ApplyResult;

@@ -1,6 +1,6 @@
 package io.lynse.storage.apply;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.DataDirectory;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.lynse.storage.apply;
 
 import io.lynse.memory.MemoryBudget;
 import io.lynse.memory.RequestMemory;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.entry.DecodedEntry;

@@ -2,9 +2,9 @@ package io.lynse.storage.apply;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.integrity.ChecksumListener;

@@ -1,7 +1,7 @@
 package io.lynse.storage.apply;
 
 import io.lynse.error.LynseException;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.WriteId;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.lynse.storage.apply;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.DecodedEntry;
 import java.util.concurrent.CompletableFuture;

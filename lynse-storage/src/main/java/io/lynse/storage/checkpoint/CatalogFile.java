@@ -2,7 +2,7 @@ package io.lynse.storage.checkpoint;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lynse.model.CollectionId;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.apply.AppliedState;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.dataset.DatasetCatalog;

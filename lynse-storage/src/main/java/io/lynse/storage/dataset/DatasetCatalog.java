@@ -2,7 +2,7 @@ package io.lynse.storage.dataset;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.wire.v1.CatalogState;
 import java.util.List;
 import java.util.Optional;

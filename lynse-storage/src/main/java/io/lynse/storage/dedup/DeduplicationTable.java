@@ -1,6 +1,6 @@
 package io.lynse.storage.dedup;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.WriteId;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.lynse.storage.directory;
 
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.lynse.storage.directory;
 
-import io.lynse.model.DataIntegrity;
+import io.lynse.model.cluster.DataIntegrity;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.lynse.storage.entry;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Ids;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** The result of applying one log entry. It is the same on every member that applies the same log. */

@@ -1,6 +1,6 @@
 package io.lynse.storage.integrity;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.StateChecksum;
 
 /** Receives the checksum at each applied checksum entry, on the checksum thread. Superseded entries are skipped. */

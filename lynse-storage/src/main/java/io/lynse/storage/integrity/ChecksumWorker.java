@@ -1,6 +1,6 @@
 package io.lynse.storage.integrity;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.resource.TaskGroup;

@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Epoch;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.storage.log.Frame.EntryHeader;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Condition;

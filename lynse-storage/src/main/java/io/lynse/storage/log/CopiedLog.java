@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 
 /** Receives durability events on the log thread. Callbacks must be fast and must never wait for the log. */
 public interface DurabilityListener {

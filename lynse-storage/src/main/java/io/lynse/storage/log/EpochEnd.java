@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 
 /**
  * The end of an epoch in this log. Members compare these pairs to find where their logs diverge before one log is truncated.

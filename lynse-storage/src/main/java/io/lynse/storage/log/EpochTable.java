@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 

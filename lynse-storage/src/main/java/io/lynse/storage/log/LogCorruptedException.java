@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 
 /** Thrown when log data that was durable cannot be read back. The node's data must be quarantined and rebuilt. The log must never be truncated to hide the corruption. */
 public final class LogCorruptedException extends RuntimeException {

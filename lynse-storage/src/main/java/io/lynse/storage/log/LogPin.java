@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.time.Duration;
 
 /** Prevents the log from being trimmed past an entry, for example while a new follower copies a checkpoint. The pin expires after {@link RetentionLimits#pinAgeMax} or when disk space runs low, and readers may then get {@link LogTrimmedException}. Thread-safe. */

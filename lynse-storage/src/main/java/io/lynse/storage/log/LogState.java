@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.Frame.EntryHeader;
 import io.lynse.storage.log.RetentionPolicy.SegmentBytes;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 
 /** Thrown when a requested entry has been trimmed from the log. A follower that needs it must be rebuilt from a snapshot. */
 public final class LogTrimmedException extends RuntimeException {

@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.log.RetainedRange.Hold;
 import java.util.ArrayList;
 import java.util.HashMap;

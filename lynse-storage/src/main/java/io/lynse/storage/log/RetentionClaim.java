@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import java.time.Duration;
 
 /** A reason to retain the log from a given entry on. */

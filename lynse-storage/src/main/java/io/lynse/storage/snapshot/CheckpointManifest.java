@@ -1,6 +1,6 @@
 package io.lynse.storage.snapshot;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import java.util.HashSet;
 import java.util.List;

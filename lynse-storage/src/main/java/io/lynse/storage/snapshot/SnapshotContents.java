@@ -1,6 +1,6 @@
 package io.lynse.storage.snapshot;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.EpochEnd;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.lynse.storage.snapshot;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.checkpoint.CatalogFile;
 import io.lynse.storage.checkpoint.Checkpoints;
 import io.lynse.storage.checkpoint.RetainedCheckpoint;

@@ -2,7 +2,7 @@ package io.lynse.storage.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

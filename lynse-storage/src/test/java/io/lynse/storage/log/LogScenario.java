@@ -2,8 +2,8 @@ package io.lynse.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Epoch;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.disk.FaultyDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

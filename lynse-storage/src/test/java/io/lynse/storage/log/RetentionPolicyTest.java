@@ -3,8 +3,8 @@ package io.lynse.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.model.Lsn;
-import io.lynse.model.NodeId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.log.RetainedRange.Hold;
 import io.lynse.storage.log.RetentionPolicy.SegmentBytes;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.lynse.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

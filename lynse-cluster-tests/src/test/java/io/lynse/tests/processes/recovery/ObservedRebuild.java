@@ -1,8 +1,8 @@
 package io.lynse.tests.processes.recovery;
 
-import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.NodeReport;
-import io.lynse.model.Lsn;
+import io.lynse.coordinator.shardclient.RebuildProgress;
+import io.lynse.model.cluster.Lsn;
 
 /**
  * The recovery progress of a lagging replica. The numbers are bytes in the snapshot stages and LSNs in the others.

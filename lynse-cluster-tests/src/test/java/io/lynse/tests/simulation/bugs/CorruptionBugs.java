@@ -1,8 +1,8 @@
 package io.lynse.tests.simulation.bugs;
 
 import io.lynse.metadata.MemberImage;
-import io.lynse.model.DataIntegrity;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationMessage.Ack;

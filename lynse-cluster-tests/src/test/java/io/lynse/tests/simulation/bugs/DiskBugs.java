@@ -3,7 +3,7 @@ package io.lynse.tests.simulation.bugs;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;

@@ -1,11 +1,11 @@
 package io.lynse.tests.simulation.bugs;
 
 import io.lynse.error.LynseError;
-import io.lynse.model.Epoch;
-import io.lynse.shard.replication.RequestResult;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.MemberCore;
+import io.lynse.shard.replication.RequestResult;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.SimNode;
 import java.time.Duration;

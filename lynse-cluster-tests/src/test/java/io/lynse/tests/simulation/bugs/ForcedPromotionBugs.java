@@ -6,7 +6,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
-import io.lynse.model.Lsn;
+import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.tests.simulation.PlantedBug;

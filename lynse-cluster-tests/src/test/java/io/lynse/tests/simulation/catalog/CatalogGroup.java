@@ -5,7 +5,7 @@ import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
-import io.lynse.model.ShardGroupId;
+import io.lynse.model.cluster.ShardGroupId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.row.RowDocument;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import org.apache.lucene.index.SegmentInfo;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameter;
-import io.lynse.model.IndexParameters;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameter;
+import io.lynse.model.index.IndexParameters;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 import org.apache.lucene.codecs.hnsw.FlatVectorScorerUtil;

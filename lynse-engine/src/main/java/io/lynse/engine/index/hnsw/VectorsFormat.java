@@ -3,7 +3,7 @@ package io.lynse.engine.index.hnsw;
 import io.lynse.engine.index.half.HalfFlatFormat;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 import org.apache.lucene.codecs.KnnVectorsFormat;

@@ -1,7 +1,7 @@
 package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.Distances;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 
 /**
  * Building blocks for exact scores. They perform the same additions in the same order as {@link Distances}, so the results are bit-identical on every machine. Double sums of finite floats cannot overflow, but the final float can.

@@ -1,6 +1,6 @@
 package io.lynse.engine.index.kernels;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 
 /**
  * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}, with codes from -63 to 63. For L2, v is the query minus the segment's mean. Otherwise, v is the query itself.

@@ -1,7 +1,7 @@
 package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.Distances;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 
 /** Computes exact scores of selected rows for one query. The additions for one row form a dependency chain that must not be reordered (see {@link ExactScore}), so four rows are scored at a time to keep the CPU's adders busy. Rows are first copied to the heap, so that the loops see only one kind of memory and are compiled once. */
 final class Rescorer {

@@ -1,6 +1,6 @@
 package io.lynse.engine.index.kernels;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 
 /**
  * The parameters of one scan.

@@ -1,6 +1,6 @@
 package io.lynse.engine.index.kernels;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.lang.foreign.MemorySegment;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;

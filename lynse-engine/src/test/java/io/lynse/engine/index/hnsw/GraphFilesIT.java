@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.lynse.engine.index.hnsw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.model.IndexMode;
-import io.lynse.model.IndexParameters;
-import io.lynse.model.Metric;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+import io.lynse.model.index.Metric;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.Distances;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.util.stream.IntStream;
 
 /** The reference search, which scores every row with {@link Distances}. */

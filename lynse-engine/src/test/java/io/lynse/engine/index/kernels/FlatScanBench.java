@@ -2,7 +2,7 @@ package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.StoredElements;
 import io.lynse.model.ElementType;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -3,7 +3,7 @@ package io.lynse.engine.index.kernels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.ElementType;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

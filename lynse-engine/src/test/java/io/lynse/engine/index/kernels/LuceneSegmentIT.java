@@ -2,7 +2,7 @@ package io.lynse.engine.index.kernels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.lynse.engine.index.kernels;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.ElementType;
-import io.lynse.model.Metric;
+import io.lynse.model.index.Metric;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

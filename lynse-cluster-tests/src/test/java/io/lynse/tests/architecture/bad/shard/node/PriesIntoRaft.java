@@ -1,6 +1,6 @@
 package io.lynse.tests.architecture.bad.shard.node;
 
-import io.lynse.tests.architecture.bad.shard.owner.raft.Transport;
+import io.lynse.tests.architecture.bad.shard.metadata.raft.Transport;
 
 public final class PriesIntoRaft {
     Object see() {

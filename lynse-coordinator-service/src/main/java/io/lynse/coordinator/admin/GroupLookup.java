@@ -1,0 +1,63 @@
+package io.lynse.coordinator.admin;
+
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.ProbeOutcome;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.Role;
+import io.lynse.model.cluster.ShardGroupId;
+
+/** Lookup and probe helpers for operator commands. */
+final class GroupLookup {
+
+    private GroupLookup() {}
+
+    /**
+     * Returns the group from a confirmed image.
+     *
+     * @throws LynseException NotFound; Unavailable if the image cannot be confirmed
+     */
+    static ShardGroupImage requireGroup(MetadataAuthority authority, ShardGroupId id, Deadline deadline) {
+        ShardGroupImage group = authority.confirmedImage(deadline).groups().get(id);
+        if (group == null) throw new LynseException(new LynseError.NotFound("shard group", id.value()));
+        return group;
+    }
+
+    /**
+     * Returns the member at an address.
+     *
+     * @throws LynseException InvalidArgument for {@code field} if no member has the address
+     */
+    static MemberImage requireMember(ShardGroupImage group, String field, NodeAddress node) {
+        return group.members().stream()
+                .filter(member -> member.uri().equals(node.uri()))
+                .findFirst()
+                .orElseThrow(() -> new LynseException(LynseError.invalid(field, field + ": " + node + " is not a member of shard group " + group.id()
+                        + "; its members are " + String.join(", ", group.members().stream().map(MemberImage::uri).toList()))));
+    }
+
+    /** Probes a member and returns whether the expected node responds. The metadata is not enough, because a dead replica stays in the in-sync set until the next write. */
+    static boolean responds(ShardClients shards, MemberImage member, Deadline deadline) {
+        return shards.at(member.uri()).probe(deadline) instanceof ProbeOutcome.Responded(NodeReport report) && member.is(report.nodeId());
+    }
+
+    /**
+     * Returns whether a probe shows that the group's primary is serving in the current epoch.
+     *
+     * @param primary the outcome of a probe of the primary's address
+     */
+    static boolean isServingPrimary(ShardGroupImage group, ProbeOutcome primary) {
+        return primary instanceof ProbeOutcome.Responded(NodeReport report)
+                && group.primary().is(report.nodeId()) && report.canServeAsPrimary() && report.role() == Role.PRIMARY && report.seenEpoch().equals(group.epoch());
+    }
+
+    static LynseException conflict(String reason) {
+        return new LynseException(new LynseError.Conflict(reason));
+    }
+}

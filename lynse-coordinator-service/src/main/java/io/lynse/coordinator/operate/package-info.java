@@ -1,5 +1,0 @@
-/** Operator commands that change the primary or the members of a shard group. */
-@NullMarked
-package io.lynse.coordinator.operate;
-
-import org.jspecify.annotations.NullMarked;

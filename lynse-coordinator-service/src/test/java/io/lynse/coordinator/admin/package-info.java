@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.coordinator.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+package io.lynse.coordinator.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.NodeBreaker;
+import io.lynse.coordinator.health.NodeProbe;
+import io.lynse.coordinator.health.PendingAlarms;
+import io.lynse.coordinator.health.ProbeResult;
+import io.lynse.coordinator.lease.FixedLeadership;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
+import io.lynse.coordinator.shardclient.FakeShard;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.http.tls.Tls;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Durability;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.HybridClock;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Uses a group of one node. */
+class MonitorSchedulerTest {
+
+    private static final String NODE = "http://heartbeat:1"; // in-process server names are global to the JVM
+    private static final String COORDINATOR = "http://coordinator:1";
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final int PROBES = 40;
+
+    private final AtomicInteger probes = new AtomicInteger();
+    private final AtomicInteger attempts = new AtomicInteger();
+    private final ClusterHealth health = new ClusterHealth();
+
+    /** Each attempt reads the metadata and logs a warning, and the failure can persist for days. */
+    @Test
+    void failedReconciliationBacksOff() {
+        try (var _ = new FakeShard(NODE, "node"); var shards = ShardClients.overChannels(FakeShard::channel)) {
+            NodeProbe probe = NodeProbe.over(shards, Tls.NONE);
+            NodeProbe counted = (uri, assignment, _) -> {
+                probes.incrementAndGet();
+                return probe.probe(uri, assignment, LONG);
+            };
+            try (var scheduler = new MonitorScheduler(context(counted, shards, LONG), NodeBreaker.registry(3), _ -> fail(), new GroupMonitorCore.Settings(Duration.ofMillis(20), true))) {
+                scheduler.start();
+                await().atMost(LONG).until(() -> attempts.get() > 0);
+                int before = probes.get();
+                await().atMost(LONG).until(() -> probes.get() >= before + PROBES);
+                assertThat(attempts.get()).as("one attempt, or a few if the machine paused").isLessThan(PROBES / 4);
+            }
+        }
+    }
+
+    /** Each probe of the hung node takes a full interval, so the monitor is never idle. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void hungNodeDoesNotBlockStartup() {
+        NodeProbe hanging = (_, _, timeout) -> {
+            try {
+                Thread.sleep(timeout);
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
+            return new ProbeResult.Unresponsive("timed out");
+        };
+        var interval = Duration.ofMillis(50);
+        try (var shards = ShardClients.overChannels(FakeShard::channel);
+                var scheduler = new MonitorScheduler(context(hanging, shards, interval.multipliedBy(3)), NodeBreaker.registry(3), _ -> fail(), new GroupMonitorCore.Settings(interval, true))) {
+            scheduler.start();
+            assertThat(health.node(NODE)).hasValueSatisfying(node -> assertThat(node.isHealthy()).isFalse());
+        }
+    }
+
+    private MonitorContext context(NodeProbe probe, ShardClients shards, Duration detectionTime) {
+        var group = new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage(NODE, null), new Epoch(1), 1, List.of());
+        var authority = new InMemoryAuthority(ClusterImage.initial("cluster", 8, Durability.DEFAULT, List.of(group)));
+        var promotions = new PromotionStats();
+        return new MonitorContext(authority, FixedLeadership.alone(), new RecordingPeers(), probe, new Switchover(authority, shards, promotions, COORDINATOR), promotions,
+                health, new HybridClock(System::currentTimeMillis), new PendingAlarms(health), COORDINATOR, detectionTime);
+    }
+
+    private void fail() {
+        attempts.incrementAndGet();
+        throw new IllegalStateException("simulated reconciliation failure");
+    }
+}

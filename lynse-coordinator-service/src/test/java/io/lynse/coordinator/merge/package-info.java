@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.coordinator.merge;
+
+import org.jspecify.annotations.NullMarked;

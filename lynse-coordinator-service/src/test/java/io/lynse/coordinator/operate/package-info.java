@@ -1,4 +1,0 @@
-@NullMarked
-package io.lynse.coordinator.operate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.lynse.coordinator.owners;
-
-import org.jspecify.annotations.NullMarked;

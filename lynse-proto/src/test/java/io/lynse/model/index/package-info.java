@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.model.index;
+
+import org.jspecify.annotations.NullMarked;
