@@ -55,7 +55,7 @@ class ReadmeTest {
     /** The table of invariants names classes and tests, so a rename must update it. */
     @Test
     void classesMentionedInArchitectureExist() throws IOException {
-        String architecture = Files.readString(Repository.root().resolve("ARCHITECTURE.md")) + Files.readString(Repository.root().resolve("docs/replication.md"));
+        String architecture = Files.readString(Repository.root().resolve("ARCHITECTURE.md")) + Files.readString(Repository.root().resolve("docs/internals/replication.md"));
         List<String> mentioned = matches(Pattern.compile("[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+|Applier|Pipeline|Checkpoints)[.`]"), architecture).distinct().toList();
         Set<String> classes;
         try (Stream<Path> files = Files.walk(Repository.root())) {

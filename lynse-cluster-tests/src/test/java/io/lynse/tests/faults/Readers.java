@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Runs one reader per coordinator. Each reads rows until it is closed, and checks them against the ledger. About half of the reads are strong, and half of the rest may be served by any member.
  *
- * <p>A read that is not strong can be served or confirmed by a deposed primary that has not yet learned of the new epoch (see docs/reads.md). A stale result of such a read is counted but is not a violation.
+ * <p>A read that is not strong can be served or confirmed by a deposed primary that has not yet learned of the new epoch (see docs/guides/reads.md). A stale result of such a read is counted but is not a violation.
  */
 final class Readers implements AutoCloseable {
 

@@ -25,6 +25,6 @@ final class ReleasedNames {
         List<String> released = Files.readAllLines(DIRECTORY.resolve("interfaces").resolve(list));
         assertThat(released).as(list).isNotEmpty();
         assertThat(released.stream().filter(name -> !current.contains(name)))
-                .as("released entries of %s that this build lacks (see docs/compatibility.md)", list).isEmpty();
+                .as("released entries of %s that this build lacks (see docs/reference/compatibility.md)", list).isEmpty();
     }
 }

@@ -75,7 +75,7 @@ final class DiskFaults {
     /** Replaces the disk if the product guarantees detection: another in-sync member has the lost writes, or the floor LSN reveals them. */
     private void swapIn(SimNode node, SimDisk copy, long duration) {
         SimDisk current = node.disk;
-        // A copy from an earlier epoch has lost its fence, and two old copies can act as each other's witness (docs/replication.md).
+        // A copy from an earlier epoch has lost its fence, and two old copies can act as each other's witness (docs/internals/replication.md).
         boolean sameFence = copy.state.seenEpoch().equals(current.state.seenEpoch()) && copy.state.ledEpoch().equals(current.state.ledEpoch());
         if (!copy.node.equals(current.node) || !sameFence || node.group.nodes.stream().anyMatch(member -> member.disk.isRolledBack())) return;
         boolean hasIntactPeer = node.group.hasIntactPeer(node);

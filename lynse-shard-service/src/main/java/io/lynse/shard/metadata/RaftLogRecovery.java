@@ -80,7 +80,7 @@ final class RaftLogRecovery {
         }
         if (!open || successor != null || segment.tail() == RaftSegment.Tail.CORRUPT) {
             throw new IllegalStateException("Raft log segment " + file + " is corrupt at byte " + segment.validBytes()
-                    + " (entry " + nextIndex + "). To repair it, see \"A torn or corrupt Raft log\" in docs/metadata.md");
+                    + " (entry " + nextIndex + "). To repair it, see \"A torn or corrupt Raft log\" in docs/internals/metadata.md");
         }
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(segment.validBytes()); // Ratis deletes a segment that has no entries.

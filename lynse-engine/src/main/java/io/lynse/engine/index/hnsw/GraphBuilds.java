@@ -9,7 +9,7 @@ import org.apache.lucene.util.IORunnable;
 /** Admission control and statistics for the graph builds of a node. Graphs are built on the heap, so only one build runs at a time, and a build that would not fit is rejected. Thread-safe. */
 public final class GraphBuilds {
 
-    /** A graph build may use half of the heap. Requests use up to a quarter (see docs/limits.md). */
+    /** A graph build may use half of the heap. Requests use up to a quarter (see docs/reference/limits.md). */
     private static final int HEAP_DIVISOR = 2;
 
     private static final long CANCEL_CHECK_MILLIS = 50;
